@@ -11,7 +11,7 @@ include(testing)
 
 foreach(folder IN ITEMS
     # layer 0
-    lib/base
+    lib/base lib/i18n
     # layer 1
     lib/json lib/causality lib/resilience lib/raft lib/crypto lib/telemetry lib/terminal lib/learning
     lib/markup lib/spreadsheet

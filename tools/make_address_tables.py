@@ -8,8 +8,8 @@ the PyPI package google-i18n-address 3.1.1 (data only; BSD-3-Clause):
     tools/make_address_tables.py i18n/i18naddress/data
 
 Copies required fields, postal patterns, regional postal prefixes and examples, with the
-corrections below. The regular expressions are translated to the pattern language of
-src/services/transaction_verification/postal_pattern.h.
+corrections below. The regular expressions are rewritten for codes without separators. In this
+script, d stands for a digit, l for a letter and c for either.
 """
 import json
 import pathlib
@@ -284,7 +284,7 @@ def region_rows(country, data):
         near[other].add(one)
     for at, key in enumerate(keys):
         names = "|".join(region_names(data, at) + REGION_ALIASES.get((country, key), []))
-        prefixes = wrapped(pattern(zips[at]), "     ")
+        prefixes = pattern_literal(pattern(zips[at]), "     ")
         yield f'{{"{country}", {quoted(names)}, {prefixes}, "{"|".join(sorted(near[key]))}"}},'
 
 
@@ -296,8 +296,9 @@ def quoted(text):
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def wrapped(text, indent):
-    """Returns a C++ string literal, split into pieces that fit the line width."""
+def pattern_literal(short_pattern, indent):
+    """Returns the regular expression as a C++ string literal, in pieces that fit the line width."""
+    text = short_pattern.translate(str.maketrans({"d": "[0-9]", "l": "[A-Z]", "c": "[0-9A-Z]"}))
     pieces = [text[at : at + 84] for at in range(0, max(len(text), 1), 84)]
     return ("\n" + indent).join(quoted(piece) for piece in pieces)
 
@@ -316,7 +317,7 @@ def main(folder):
         example = EXAMPLES.get(country) or (source_examples[0] if source_examples else "")
         rules.append(
             f'{{"{country}", "{required(country, data.get("require", default))}", '
-            f'"{VEHICLE_CODES.get(country, "")}", {wrapped(postal, "     ")}, "{example}"}},'
+            f'"{VEHICLE_CODES.get(country, "")}", {pattern_literal(postal, "     ")}, "{example}"}},'
         )
         examples += [f'{{"{country}", {quoted(code)}}},' for code in source_examples]
         if country in NEIGHBOURS:

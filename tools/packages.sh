@@ -24,11 +24,13 @@ libgumbo-dev                            converts HTML descriptions to text
 libcmark-dev                            converts the legal pages from Markdown
 libkainjow-mustache-dev                 renders the e-mail and receipt templates
 libzip-dev                              unpacks .xlsx workbooks
-libcurl4-openssl-dev                    calls Stripe, downloads cover images and exports traces
+libcurl4-openssl-dev                    sends HTTP requests and e-mails
 libpq-dev                               PostgreSQL client library
 postgresql-15|postgresql-17             the database
 libxxhash-dev                           checksums of the Raft log
 libutf8proc-dev                         decodes and encodes UTF-8
+libicu-dev                              time zones, and names of languages and months
+libre2-dev                              matches postal codes
 libcli11-dev                            command-line parsing
 libtomlplusplus-dev                     reads the configuration file
 libspdlog-dev                           logs

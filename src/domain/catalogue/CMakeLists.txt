@@ -3,7 +3,7 @@
 bookstore_library(NAME catalogue_core LAYER 1
   HDRS book.h book_names.h import/book_validation.h import/book_row.h import/book_source.h import/import_report.h import/offer_match.h search/browse_request.h search/filters.h search/rank_fusion.h isbn.h import/book_merge.h language.h search/number_words.h price.h import/printable.h search/search_cursor.h search/spelling.h import/text_encoding.h search/text_match.h series.h search/series_match.h search/trade_numbers.h
   SRCS search/browse_request.cc search/rank_fusion.cc isbn.cc import/book_merge.cc import/offer_match.cc import/book_validation.cc language.cc search/number_words.cc price.cc import/printable.cc search/search_cursor.cc search/spelling.cc import/text_encoding.cc search/text_match.cc series.cc search/series_match.cc search/trade_numbers.cc
-  DEPS base
+  DEPS base i18n
   EXTERNAL absl)
 
 bookstore_library(NAME catalogue_onix LAYER 2

@@ -1,208 +1,105 @@
 #include "catalogue/language.h"
 
+#include <array>
 #include <unordered_map>
 
 #include "base/text/clean_text.h"
+#include "i18n/locale_data.h"
 
 namespace bookstore::catalogue {
 namespace {
 
-// One line per language that has an ISO 639-1 code: that code, the ISO 639-2 codes (terminologic,
-// then bibliographic if different), the English names, and the native names with and without
-// accents. Common languages also have their German, French, Spanish, Italian, Dutch and Estonian
-// names. Lookup lowercases only ASCII, so names that start with another letter are also listed
-// capitalized.
-// Sources: ISO 639-1 and 639-2 from the Library of Congress (Debian's iso-codes 4.15); native and
-// translated names from Unicode CLDR 47.
-constexpr std::string_view kLanguages = R"(
-aa|aar|afar|qafar
-ab|abk|abkhazian|Аԥсшәа|аԥсшәа
-ae|ave|avestan
-af|afr|afrikaans
-ak|aka|akan
-am|amh|amharic|አማርኛ
-an|arg|aragonese|aragonés|aragones
-ar|ara|arabic|العربية|arabisch|arabe|árabe|arabo|araabia
-as|asm|assamese|অসমীয়া
-av|ava|avaric
-ay|aym|aymara
-az|aze|azerbaijani|azərbaycan
-ba|bak|bashkir|башҡорт|Башҡорт
-be|bel|belarusian|беларуская|Беларуская
-bg|bul|bulgarian|български|Български
+// These languages are also recognized by their names in kDisplayLanguages.
+constexpr std::string_view kCommonLanguages =
+    "ar cs da de el en es et fi fr hu it ja la lt lv nl no pl pt ru sv tr uk zh";
+constexpr std::array kDisplayLanguages = {"de", "es", "et", "fr", "it", "nl"};
+
+// The spellings that ICU 72 does not list, after their ISO 639-1 code: the bibliographic codes and
+// alternative names of ISO 639-2 (Debian's iso-codes 4.15), names from CLDR 47 and colloquial
+// names.
+constexpr std::string_view kOtherSpellings = R"(
+aa|qafar
+ab|Аԥсшәа
+an|aragonés
+ba|башҡорт
 bh|bih|bihari languages
-bi|bis|bislama
-bm|bam|bambara|bamanakan
-bn|ben|bengali|বাংলা
-bo|bod|tib|tibetan|བོད་སྐད་
-br|bre|breton|brezhoneg
-bs|bos|bosnian|bosanski
-ca|cat|catalan|valencian|català|catala
-ce|che|chechen|нохчийн|Нохчийн
-ch|cha|chamorro
-co|cos|corsican|corsu
-cr|cre|cree
-cs|ces|cze|czech|čeština|Čeština|cestina|tschechisch|tchèque|tcheque|checo|ceco|tsjechisch|tšehhi
-cu|chu|church slavic|old slavonic|church slavonic|old bulgarian|old church slavonic|церковнослове́нскїй|Церковнослове́нскїй
-cv|chv|chuvash|чӑваш чӗлхи|Чӑваш чӗлхи
-cy|cym|wel|welsh|cymraeg
-da|dan|danish|dansk|dänisch|danisch|danois|danés|danese|deens|taani
-de|deu|ger|german|deutsch|allemand|alemán|aleman|tedesco|duits|saksa
-dv|div|divehi|dhivehi|maldivian|ދިވެހިބަސް
-dz|dzo|dzongkha|རྫོང་ཁ
-ee|ewe|ewe|eʋegbe
-el|ell|gre|modern greek|Ελληνικά|ελληνικά|greek|griechisch|grec|griego|greco|grieks|kreeka
-en|eng|english|englisch|anglais|inglés|ingles|inglese|engels|inglise
-eo|epo|esperanto
-es|spa|spanish|castilian|español|espanol|spanisch|espagnol|spagnolo|spaans|hispaania
-et|est|estonian|eesti|eesti keel|estnisch|estonien|estonio|estone|estisch
-eu|eus|baq|basque|euskara
-fa|fas|per|persian|فارسی|farsi
-ff|ful|fulah|pulaar
-fi|fin|finnish|suomi|finnisch|finnois|finlandés|finlandese|fins|soome
-fj|fij|fijian
-fo|fao|faroese|føroyskt
-fr|fra|fre|french|français|francais|französisch|franzosisch|francés|frances|francese|frans|prantsuse
-fy|fry|western frisian|frysk
-ga|gle|irish|gaeilge
-gd|gla|gaelic|scottish gaelic|gàidhlig|gaidhlig
-gl|glg|galician|galego
-gn|grn|guarani|avañe’ẽ
-gu|guj|gujarati|ગુજરાતી
-gv|glv|manx|gaelg
-ha|hau|hausa
-he|heb|hebrew|עברית|ivrit
-hi|hin|hindi|हिन्दी
-ho|hmo|hiri motu
-hr|hrv|croatian|hrvatski
-ht|hat|haitian|haitian creole|kreyòl ayisyen|kreyol ayisyen
-hu|hun|hungarian|magyar|ungarisch|hongrois|húngaro|hungaro|ungherese|hongaars|ungari
-hy|hye|arm|armenian|հայերեն|Հայերեն
-hz|her|herero
-ia|ina|interlingua
-id|ind|indonesian|indonesia|bahasa indonesia
-ie|ile|interlingue|occidental
-ig|ibo|igbo|asụsụ igbo|asusu igbo
-ii|iii|sichuan yi|nuosu|ꆈꌠꉙ
-ik|ipk|inupiaq
-io|ido|ido
-is|isl|ice|icelandic|íslenska|Íslenska|islenska
-it|ita|italian|italiano|italienisch|italien|italiaans|itaalia
-iu|iku|inuktitut|ᐃᓄᒃᑎᑐᑦ
-ja|jpn|japanese|日本語|japanisch|japonais|japonés|japones|giapponese|japans|jaapani
-jv|jav|javanese|jawa
-ka|kat|geo|georgian|ქართული
-kg|kon|kongo
-ki|kik|kikuyu|gikuyu|gĩgĩkũyũ|gigikuyu
-kj|kua|kuanyama|kwanyama
-kk|kaz|kazakh|қазақ тілі|Қазақ тілі
-kl|kal|kalaallisut|greenlandic
-km|khm|central khmer|ខ្មែរ
-kn|kan|kannada|ಕನ್ನಡ
-ko|kor|korean|한국어
-kr|kau|kanuri
-ks|kas|kashmiri|کٲشُر
-ku|kur|kurdish|kurdî|kurdi
-kv|kom|komi
-kw|cor|cornish|kernewek
-ky|kir|kirghiz|kyrgyz|кыргызча|Кыргызча
-la|lat|latin|latina|latein|lateinisch|latino|latijn|ladina
-lb|ltz|luxembourgish|letzeburgesch|lëtzebuergesch|letzebuergesch
-lg|lug|ganda|luganda
-li|lim|limburgan|limburger|limburgish
-ln|lin|lingala|lingála
-lo|lao|lao|ລາວ
-lt|lit|lithuanian|lietuvių|lietuviu|lietuvių kalba|lietuviu kalba|litauisch|lituanien|lituano|litouws|leedu
-lu|lub|luba-katanga|tshiluba
-lv|lav|latvian|latviešu|latviesu|latviešu valoda|latviesu valoda|lettisch|letton|letón|lettone|lets|läti|lati
-mg|mlg|malagasy
-mh|mah|marshallese
-mi|mri|mao|maori|māori
-mk|mkd|mac|macedonian|македонски|Македонски
-ml|mal|malayalam|മലയാളം
-mn|mon|mongolian|монгол|Монгол
-mr|mar|marathi|मराठी
-ms|msa|may|malay|melayu|bahasa melayu
-mt|mlt|maltese|malti
-my|mya|bur|burmese|မြန်မာ
-na|nau|nauru
-nb|nob|norwegian bokmål|norwegian bokmal|norsk bokmål|norsk bokmal|bokmål|bokmal
-nd|nde|north ndebele|isindebele
-ne|nep|nepali|नेपाली
-ng|ndo|ndonga
-nl|nld|dut|dutch|flemish|nederlands|niederländisch|niederlandisch|holländisch|néerlandais|neerlandais|neerlandés|olandese|hollandi
-nn|nno|norwegian nynorsk|norsk nynorsk|nynorsk
-no|nor|norwegian|norsk|norwegisch|norvégien|norvegien|noruego|norvegese|noors|norra
-nr|nbl|south ndebele|isindebele
-nv|nav|navajo|navaho|diné bizaad|dine bizaad
-ny|nya|chichewa|chewa|nyanja
-oc|oci|occitan|provençal|provencal
-oj|oji|ojibwa
-om|orm|oromo|oromoo
-or|ori|oriya|ଓଡ଼ିଆ
-os|oss|ossetian|ossetic|ирон|Ирон
-pa|pan|panjabi|punjabi|ਪੰਜਾਬੀ
-pi|pli|pali
-pl|pol|polish|polski|polnisch|polonais|polaco|polacco|pools|poola
-ps|pus|pushto|pashto|پښتو
-pt|por|portuguese|português|portugues|brazilian portuguese|portugiesisch|portugais|portugués|portoghese|portugees|portugali
-qu|que|quechua|runasimi
-rm|roh|romansh|rumantsch
-rn|run|rundi|ikirundi
-ro|ron|rum|romanian|moldavian|moldovan|română|romana
-ru|rus|russian|русский|Русский|russisch|russe|ruso|russo|vene
-rw|kin|kinyarwanda|ikinyarwanda
-sa|san|sanskrit|संस्कृत भाषा
-sc|srd|sardinian|sardu
-sd|snd|sindhi|سنڌي
-se|sme|northern sami|davvisámegiella|davvisamegiella
-sg|sag|sango|sängö
-si|sin|sinhala|sinhalese|සිංහල
-sk|slk|slo|slovak|slovenčina|slovencina
-sl|slv|slovenian|slovenščina|slovenscina
-sm|smo|samoan
-sn|sna|shona|chishona
-so|som|somali|soomaali
-sq|sqi|alb|albanian|shqip
-sr|srp|serbian|српски|Српски|srpski
-ss|ssw|swati|siswati
-st|sot|southern sotho|sesotho
-su|sun|sundanese|basa sunda
-sv|swe|swedish|svenska|schwedisch|suédois|suedois|sueco|svedese|zweeds|rootsi
-sw|swa|swahili|kiswahili
-ta|tam|tamil|தமிழ்
-te|tel|telugu|తెలుగు
-tg|tgk|tajik|тоҷикӣ|Тоҷикӣ
-th|tha|thai|ไทย
-ti|tir|tigrinya|ትግርኛ
-tk|tuk|turkmen|türkmen dili|turkmen dili
+bn|bengali
+bo|tib
+ca|valencian
+co|corsu
+cs|cze
+cu|old slavonic|church slavonic|old bulgarian|old church slavonic|церковнослове́нскїй
+cv|чӑваш чӗлхи
+cy|wel
+de|ger
+dv|dhivehi|maldivian|ދިވެހިބަސް
+el|gre|modern greek
+es|castilian
+et|eesti keel
+eu|baq
+fa|per|farsi
+ff|fulah
+fi|finlandés
+fr|fre
+gd|gaelic
+gn|avañe’ẽ
+he|ivrit
+ht|haitian|kreyòl ayisyen
+hy|arm
+id|bahasa indonesia
+ie|occidental
+ig|asụsụ igbo
+ii|nuosu
+is|ice
+iu|ᐃᓄᒃᑎᑐᑦ
+ka|geo
+ki|gĩgĩkũyũ
+kj|kwanyama
+kl|greenlandic
+km|central khmer
+ky|kirghiz
+la|latina|lateinisch
+lb|letzeburgesch
+li|limburgan|limburger
+lt|lietuvių kalba
+lv|latviešu valoda
+mi|mao
+mk|mac
+ms|may|bahasa melayu
+my|bur
+nb|bokmål
+nl|dut|flemish|holländisch
+nn|nynorsk
+nv|navaho|diné bizaad
+ny|chichewa|chewa
+oc|provençal
+or|oriya
+os|ossetian
+pa|panjabi
+ps|pushto
+pt|brazilian portuguese
+ro|rum|moldavian|moldovan
+rw|ikinyarwanda
+si|sinhalese
+sk|slo
+sq|alb
+sr|srpski
+ss|siswati
+st|sesotho
 tl|tgl|tagalog
-tn|tsn|tswana|setswana
-to|ton|tonga|lea fakatonga
-tr|tur|turkish|türkçe|turkce|türkisch|turkisch|turc|turco|turks|türgi
-ts|tso|tsonga|xitsonga
-tt|tat|tatar|татар|Татар
-tw|twi|twi
-ty|tah|tahitian
-ug|uig|uighur|uyghur|ئۇيغۇرچە
-uk|ukr|ukrainian|українська|Українська|ukrainisch|ukrainien|ucraniano|ucraino|oekraïens|ukraina
-ur|urd|urdu|اردو
-uz|uzb|uzbek|o‘zbek
-ve|ven|venda|tshivenḓa|tshivenda
-vi|vie|vietnamese|tiếng việt|tieng viet
-vo|vol|volapük|volapuk
-wa|wln|walloon|walon
-wo|wol|wolof
-xh|xho|xhosa|isixhosa
-yi|yid|yiddish|ייִדיש
-yo|yor|yoruba|Èdè yorùbá|èdè yorùbá|ede yoruba
-za|zha|zhuang|chuang|vahcuengh
-zh|zho|chi|chinese|中文|mandarin|chinesisch|chinois|chino|cinese|chinees|hiina
-zu|zul|zulu|isizulu
+tn|setswana
+to|tonga
+ts|xitsonga
+ug|uighur
+ve|tshivenḓa
+wa|walon
+za|chuang|vahcuengh
+zh|chi|mandarin
 )";
 
 // ISO 639-2 codes without an ISO 639-1 equivalent, including und (undetermined), mul (multiple
-// languages) and zxx (no linguistic content).
+// languages) and zxx (no linguistic content). ICU's list lacks the collective codes, and has
+// codes of ISO 639-3.
 constexpr std::string_view kThreeLettersOnly = R"(
 ace ach ada ady afa afh ain akk ale alg alt ang anp apa arc arn arp art arw ast ath aus awa bad
 bai bal ban bas bat bej bem ber bho bik bin bla bnt bra btk bua bug byn cad cai car cau ceb cel
@@ -219,7 +116,7 @@ tet tig tiv tkl tlh tli tmh tog tpi tsi tum tup tut tvl tyv udm uga umb und vai 
 was wen xal yao yap ypk zap zbl zen zgh znd zun zxx zza
 )";
 
-using Codes = std::unordered_map<std::string_view, std::string_view>;
+using Codes = std::unordered_map<std::string, std::string>;  // By folded spelling.
 
 // Removes the text up to and including the next `separator` and returns it without the separator.
 std::string_view take_token(std::string_view& text, char separator) {
@@ -231,16 +128,33 @@ std::string_view take_token(std::string_view& text, char separator) {
 
 Codes build_code_map() {
   Codes codes;
-  for (std::string_view rest = kLanguages; !rest.empty();) {
+  for (const auto& [code, three_letters] : i18n::language_codes())
+    codes.insert({{code, code}, {three_letters, code}});
+  for (std::string_view rest = kOtherSpellings; !rest.empty();) {
     std::string_view row = take_token(rest, '\n');
     const std::string_view code = row.substr(0, row.find('|'));
-    while (!row.empty()) codes.try_emplace(take_token(row, '|'), code);
+    while (!row.empty()) codes.try_emplace(i18n::fold_case_and_accents(take_token(row, '|')), code);
   }
   for (std::string_view rest = kThreeLettersOnly; !rest.empty();) {
     for (std::string_view row = take_token(rest, '\n'); !row.empty();) {
       const std::string_view code = take_token(row, ' ');
-      codes.try_emplace(code, code);
+      codes.emplace(code, code);
     }
+  }
+  return codes;
+}
+
+Codes build_name_map() {
+  Codes codes;
+  const auto add = [&](const std::string& code, const std::string& display_language) {
+    codes.try_emplace(i18n::fold_case_and_accents(i18n::language_name(code, display_language)),
+                      code);
+  };
+  for (const auto& [code, three_letters] : i18n::language_codes()) {
+    add(code, "en");
+    add(code, code);
+    if (kCommonLanguages.find(code) == std::string_view::npos) continue;
+    for (const char* display_language : kDisplayLanguages) add(code, display_language);
   }
   return codes;
 }
@@ -248,15 +162,16 @@ Codes build_code_map() {
 }  // namespace
 
 std::optional<std::string> language_code(std::string_view text) {
-  static const Codes codes = build_code_map();
-  std::string name = base::clean_text(text);
-  for (char& c : name)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  std::string name = i18n::fold_case_and_accents(base::clean_text(text));
+  if (name.empty()) return std::nullopt;
   // Drops the region or script subtag, as in "en-GB" and "pt_BR".
   if (const size_t end = name.find_first_of("-_"); end == 2 || end == 3) name.resize(end);
-  const auto found = codes.find(name);
-  if (found == codes.end()) return std::nullopt;
-  return std::string(found->second);
+  static const Codes codes = build_code_map();
+  if (const auto found = codes.find(name); found != codes.end()) return found->second;
+  // Reading the names maps several megabytes of ICU's data, and most input is a code.
+  static const Codes names = build_name_map();
+  if (const auto found = names.find(name); found != names.end()) return found->second;
+  return std::nullopt;
 }
 
 }  // namespace bookstore::catalogue

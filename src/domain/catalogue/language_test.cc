@@ -17,6 +17,12 @@ TEST(Language, NormalizesCommonSpellingsToOneCode) {
     EXPECT_EQ(language_code(text), "zh") << text;
 }
 
+TEST(Language, RecognizesTranslatedAndAlternativeNames) {
+  for (const char* text : {"Niederländisch", "neerlandais", "hollandi", "Flemish", "dut"})
+    EXPECT_EQ(language_code(text), "nl") << text;
+  EXPECT_EQ(language_code("Tagalog"), "tl");
+}
+
 TEST(Language, KeepsThreeLetterCodeWithoutTwoLetterEquivalent) {
   EXPECT_EQ(language_code("grc"), "grc");
   EXPECT_EQ(language_code("MUL"), "mul");

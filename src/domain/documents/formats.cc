@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
+#include "i18n/locale_data.h"
 #include "json/json.h"
 
 namespace bookstore::documents {
@@ -39,12 +39,10 @@ std::string Formats::percent(int32_t basis_points) const {
 
 std::string Formats::date(base::WallMs time_ms) const {
   const base::CivilTime civil = base::civil_from_wall(time_ms);
-  std::vector<std::string> months = absl::StrSplit(text("format.months"), ',');
-  months.resize(12, std::to_string(civil.month));
   return templates_.render("format.date", language_,
                            {{"day", std::to_string(civil.day)},
                             {"month", std::to_string(civil.month)},
-                            {"month_name", months[static_cast<size_t>(civil.month - 1)]},
+                            {"month_name", i18n::month_name(civil.month, language_)},
                             {"year", std::to_string(civil.year)}});
 }
 

@@ -4,7 +4,7 @@ bookstore_library(NAME fraud_detection_core LAYER 1 PROFILE cpu_bound
        read_watermark.h tables/country_tables.h tables/email_domain.h tables/exchange_rates.h windows.h
   SRCS assessment.cc counters.cc features.cc labels/evidence.cc learning/model.cc scorer.cc
        tables/country_tables.cc tables/email_domain.cc tables/exchange_rates.cc
-  DEPS base
+  DEPS base i18n
   EXTERNAL absl)
 
 bookstore_test(NAME fraud_detection_core_test LABELS fast pure DEPS fraud_detection_core EXTERNAL rapidcheck

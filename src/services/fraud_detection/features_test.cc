@@ -213,6 +213,11 @@ TEST(CountryTables, LooksUpDomesticIinsAndUtcOffsets) {
   EXPECT_EQ(country_of_card("22001x"), "");
   EXPECT_EQ(utc_offset_minutes("DE"), 60);
   EXPECT_EQ(utc_offset_minutes("IN"), 330);
+  EXPECT_EQ(utc_offset_minutes("IE"), 0);
+  EXPECT_EQ(utc_offset_minutes("MA"), 60);
+  EXPECT_EQ(utc_offset_minutes("XK"), 60);
+  EXPECT_EQ(utc_offset_minutes("KZ"), 300);
+  EXPECT_EQ(utc_offset_minutes("PY"), -180);
   EXPECT_EQ(utc_offset_minutes("RU"), std::nullopt);
   EXPECT_EQ(utc_offset_minutes(""), std::nullopt);
 }

@@ -2,7 +2,8 @@
 bookstore_library(NAME transaction_verification_core LAYER 1 PROFILE cpu_bound
   HDRS address.h card.h card_brand.h country.h customer.h field_error.h line.h postal_code.h postal_pattern.h text.h
   SRCS address.cc card.cc card_brand.cc country.cc customer.cc postal_code.cc postal_pattern.cc
-  DEPS base)
+  DEPS base
+  EXTERNAL re2)
 
 bookstore_test(NAME transaction_verification_core_test LABELS fast pure
   DEPS transaction_verification_core EXTERNAL rapidcheck

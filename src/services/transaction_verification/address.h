@@ -19,7 +19,8 @@ struct Address {
 // Validates an address by the rules of its country. Returns the first error of each invalid field,
 // in the order country, postal code, region, city, lines; empty if the address is valid. JSON
 // pointers are relative to the address ("/city"). Where a country's rules are uncertain, the
-// address passes, to avoid rejecting real addresses. Does not allocate for ASCII input.
+// address passes, to avoid rejecting real addresses. For ASCII input, it allocates only while RE2
+// builds the automaton of a postal pattern.
 // Thread-safe.
 FieldErrors check_address(const Address& address);
 

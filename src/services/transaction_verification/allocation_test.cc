@@ -63,10 +63,10 @@ TEST(Allocation, CardCheckDoesNotAllocate) {
   EXPECT_EQ(count, 0u);
 }
 
-TEST(Allocation, AddressAndCustomerChecksDoNotAllocate) {
+TEST(Allocation, RepeatedAddressAndCustomerChecksDoNotAllocate) {
   size_t errors = 0;
-  const size_t count = allocations_of([&] {
-    errors += check_customer("Ada Lovelace", "ada@example.com").size();
+  const auto check = [&] {
+    errors = check_customer("Ada Lovelace", "ada@example.com").size();
     errors += check_address({.line1 = "1 Main Street",
                              .line2 = "",
                              .city = "San Francisco",
@@ -82,7 +82,9 @@ TEST(Allocation, AddressAndCustomerChecksDoNotAllocate) {
                              .postal_code = "?",
                              .country = "DE"})
                   .size();
-  });
+  };
+  check();  // RE2 builds its automata on first use.
+  const size_t count = allocations_of(check);
   EXPECT_EQ(errors, 7u);
   EXPECT_EQ(count, 0u);
 }

@@ -26,8 +26,8 @@ struct AddressRule {
   std::string_view required;
   // International vehicle code, an optional prefix of the postal code ("D-").
   std::string_view vehicle_code;
-  // Pattern in the syntax of postal_pattern.h. Empty if the country has no known postal code
-  // format.
+  // A regular expression that is valid in RE2 and ECMAScript. Empty if the country has no known
+  // postal code format.
   std::string_view postal_pattern;
   std::string_view postal_example;
 

@@ -2,17 +2,10 @@
 
 #include <string_view>
 
-// Matcher for the postal code patterns of the address rules (country.h). Syntax:
-//   d, l, c    a digit, a letter, or either
-//   [ADX0-9]   one character of the set
-//   (AB|C)     one of the alternatives; '|' also works at the top level
-//   X?         the element X, or nothing
-// Any other character matches itself. Values are normalised codes (postal_code.h) and are matched
-// case-insensitively. Values longer than kPostalCodeBytesMax never match. Patterns must be
-// well-formed and come only from our tables.
-//
-// The matcher advances a set of positions without backtracking, so it takes O(pattern length ×
-// value length) time. Thread-safe.
+// Matches the postal code patterns of the address rules (country.h) with RE2, ignoring case. Values
+// are normalised codes (postal_code.h); those longer than kPostalCodeBytesMax never match. Each
+// pattern is compiled on first use and kept, so it must come from our tables. A malformed pattern
+// fails a CHECK. Thread-safe.
 namespace bookstore::transaction_verification {
 
 inline constexpr size_t kPostalCodeBytesMax = 16;

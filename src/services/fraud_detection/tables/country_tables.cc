@@ -5,6 +5,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include "i18n/locale_data.h"
+
 namespace bookstore::fraud_detection {
 namespace {
 
@@ -30,11 +32,17 @@ constexpr auto kDomestic = std::to_array<DomesticRange>({
 static_assert(std::is_sorted(kDomestic.begin(), kDomestic.end(),
                              [](const auto& a, const auto& b) { return a.to < b.from; }));
 
-struct UtcOffset {
-  std::string_view country;
-  int minutes;
-};
-#include "fraud_detection/tables/utc_offsets.inc"
+std::map<std::string, std::set<int>> standard_offsets_minutes() {
+  // Standard time is the smaller of the offsets on 15 January and 15 July 2026. The dates are
+  // fixed, so that replaying an order gives the same features.
+  constexpr std::array<int64_t, 2> kSampleTimesMs = {1'768'435'200'000, 1'784'073'600'000};
+  auto offsets = i18n::utc_offsets_minutes(kSampleTimesMs);
+  offsets["XK"] = offsets["RS"];  // Kosovo has no zone of its own.
+  // These changed their time in 2024, and Debian 12's ICU has the time zones of 2022.
+  offsets["KZ"] = {300};
+  offsets["PY"] = {-180};
+  return offsets;
+}
 
 }  // namespace
 
@@ -49,11 +57,10 @@ std::string_view country_of_card(std::string_view bin) {
 }
 
 std::optional<int> utc_offset_minutes(std::string_view country) {
-  const auto* const found = std::lower_bound(
-      std::begin(kUtcOffsets), std::end(kUtcOffsets), country,
-      [](const UtcOffset& offset, std::string_view code) { return offset.country < code; });
-  if (found == std::end(kUtcOffsets) || found->country != country) return std::nullopt;
-  return found->minutes;
+  static const auto offsets = standard_offsets_minutes();
+  const auto found = offsets.find(std::string(country));
+  if (found == offsets.end() || found->second.size() != 1) return std::nullopt;
+  return *found->second.begin();
 }
 
 }  // namespace bookstore::fraud_detection

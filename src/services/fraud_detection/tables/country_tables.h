@@ -14,7 +14,7 @@ namespace bookstore::fraud_detection {
 std::string_view country_of_card(std::string_view bin);
 
 // Returns the standard UTC offset of a country, or nullopt if the country has several offsets or is
-// unknown. tools/make_utc_offsets.py generates the table from the IANA time zone database.
+// unknown. The first call reads ICU's time zones, which takes a few milliseconds.
 std::optional<int> utc_offset_minutes(std::string_view country);
 
 }  // namespace bookstore::fraud_detection

@@ -11,27 +11,12 @@ namespace {
 
 namespace verification = transaction_verification;
 
-// Converts the rule's pattern (postal_pattern.h) to an ECMAScript regular expression. It allows the
-// same optional prefixes as checkout validation, such as the country code.
+// Returns the rule's pattern with the same optional prefixes as checkout validation, such as the
+// country code.
 std::string code_pattern(const verification::AddressRule& rule) {
   std::string prefixes = std::string(rule.country) + "|CP";
   if (!rule.vehicle_code.empty()) prefixes += "|" + std::string(rule.vehicle_code);
-  std::string pattern = "^(?:" + prefixes + ")?(?:";
-  bool in_set = false;
-  for (const char c : rule.postal_pattern) {
-    if (c == '[') in_set = true;
-    if (c == ']') in_set = false;
-    if (!in_set && c == 'd') {
-      pattern += "[0-9]";
-    } else if (!in_set && c == 'l') {
-      pattern += "[A-Z]";
-    } else if (!in_set && c == 'c') {
-      pattern += "[0-9A-Z]";
-    } else {
-      pattern += c;
-    }
-  }
-  return pattern + ")$";
+  return "^(?:" + prefixes + ")?(?:" + std::string(rule.postal_pattern) + ")$";
 }
 
 json::Object country_json(const verification::AddressRule& rule) {

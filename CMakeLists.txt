@@ -20,6 +20,7 @@ foreach(folder IN ITEMS
     lib/embedding lib/rpc lib/http lib/otlp lib/postgres
     # layer 3
     domain/shop domain/catalogue domain/orders domain/cluster_record domain/executor_client domain/operators domain/participant lib/process
+    domain/configuration
     # layer 4
     services/transaction_verification domain/shop/settings services/fraud_detection services/suggestions
     services/inventory services/payment services/payment/stripe domain/checkout services/order_executor tools/platform

@@ -3,7 +3,7 @@
 add_custom_target(apps)
 
 function(app name)
-  bookstore_app(NAME ${name}_main OUTPUT ${name} SRCS ${name}_main.cc DEPS ${ARGN})
+  bookstore_app(NAME ${name}_main OUTPUT ${name} SRCS ${name}_main.cc DEPS ${ARGN} configuration)
   add_dependencies(apps ${name}_main)
 endfunction()
 

@@ -3,6 +3,7 @@
 
 #include "base/file.h"
 #include "causality/order_registry.h"
+#include "configuration/option_table.h"
 #include "crypto/platform_key.h"
 #include "fraud_detection/admin/admin_service.h"
 #include "fraud_detection/options.h"
@@ -10,6 +11,7 @@
 #include "postgres/pool.h"
 #include "postgres/schema_version.h"
 #include "process/checker_options.h"
+#include "process/database_options.h"
 #include "process/key_watch.h"
 #include "process/process.h"
 #include "rpc/clean_up.h"
@@ -18,30 +20,30 @@
 
 int main(int argc, char** argv) {
   using namespace bookstore;
-  process::Process process({.name = "fraud_detection",
-                            .description = "Scores the risk of orders.",
-                            .listen = "127.0.0.1:7102"},
-                           argc, argv);
-  fraud_detection::Options options;
-  options.declare(process);
-  process::CheckerOptions checker(process, "fraud");
-  if (const auto exit_code = checker.parse()) return *exit_code;
-  fraud_detection::ActiveRules rules({options.rules, options.shadow_rules});
+  process::Process process(configuration::program_of(configuration::kFraud), argc, argv);
+  if (const auto exit_code = process.parse()) return *exit_code;
+  const process::Options& options = process.options();
+  const auto database = process::configure_database(options);
+  if (!database.ok()) return process.fail(database.status());
+  fraud_detection::ActiveRules rules(
+      {options.text("fraud-rules"), options.text("fraud-shadow-rules")});
   if (const auto status = rules.reload(); !status.ok()) return process.fail(status);
-  const auto ip_countries = fraud_detection::IpCountries::read(options.ip_country_files());
+  const auto ip_countries =
+      fraud_detection::IpCountries::read(fraud_detection::ip_country_files(options));
   if (!ip_countries.ok()) return process.fail(ip_countries.status());
 
-  causality::OrderRegistry ledger(checker.registry_config(), process.clock());
+  causality::OrderRegistry ledger(process::registry_config(options, "fraud"), process.clock());
+  const std::string key_file = options.text("key-file");
   // A missing file is a deployment error, such as a volume that is not mounted.
-  if (access(options.key_file.c_str(), R_OK) != 0)
-    return process.fail(base::file_error("--key-file: cannot read", options.key_file));
+  if (access(key_file.c_str(), R_OK) != 0)
+    return process.fail(base::file_error("--key-file: cannot read", key_file));
   // Stays in use only if the key file is damaged, which must not stop the shop.
   const crypto::Secret temporary_key(crypto::random_bytes(crypto::kPlatformKeySize));
   fraud_detection::Service service(
-      {.counters = options.counters()},
+      {.counters = fraud_detection::counters_config(options)},
       {process.clock(), process.metrics(), temporary_key, rules, *ip_countries});
   const process::KeyWatch key_watch([&] {
-    const auto key = crypto::load_key_file(options.key_file);
+    const auto key = crypto::load_key_file(key_file);
     if (key.ok()) service.replace_key(*key);
     return key.status();
   });
@@ -49,17 +51,18 @@ int main(int argc, char** argv) {
   fraud_detection::RulesWatch watch(rules,
                                     [&](const auto& status) { service.on_rules_reloaded(status); });
   // The history thread needs one connection.
-  postgres::Pool pool({options.database, 1}, process.clock());
+  postgres::Pool pool({*database, 1}, process.clock());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   if (!process.wait_until("schema", [&] { return postgres::check_schema_version(pool); })) return 0;
-  fraud_detection::History history(pool, options.history(),
+  fraud_detection::History history(pool, fraud_detection::history_config(options),
                                    [&](const auto& page) { service.load(page); });
   service.use_history(history);
   fraud_detection::export_metrics(history, process.metrics());
   // A separate pool, so that an operator's request cannot delay the attempt history.
-  postgres::Pool store_pool({options.database, 2}, process.clock());
+  postgres::Pool store_pool({*database, 2}, process.clock());
   fraud_detection::StoredState stored(store_pool, process.metrics());
-  fraud_detection::AssessmentWriter writer(options.assessments(), store_pool, process.metrics());
+  fraud_detection::AssessmentWriter writer(fraud_detection::assessments_config(options), store_pool,
+                                           process.metrics());
   service.use_store(stored, writer);
   fraud_detection::AdminService admin({store_pool, service.keys(), rules, stored, writer});
   rpc::Server server({.listen = process.listen(),

@@ -1,5 +1,6 @@
 // Entry point of the inventory service, the two-phase commit participant that holds and sells
 // stock.
+#include "configuration/option_table.h"
 #include "inventory/service.h"
 #include "inventory/store.h"
 #include "postgres/health_probe.h"
@@ -14,23 +15,19 @@ namespace {
 using namespace bookstore;
 
 int run(int argc, char** argv) {
-  process::Process process({.name = "inventory",
-                            .description = "Holds and sells the stock of the bookstore.",
-                            .listen = "127.0.0.1:7104"},
-                           argc, argv);
-  std::string database;
-  int64_t threads = 4;
-  process::declare_database(process, &database);
-  process.option("threads", &threads, "Worker threads, one database connection each", 1, 64);
+  process::Process process(configuration::program_of(configuration::kInventory), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
+  const process::Options& options = process.options();
+  const auto database = process::configure_database(options);
+  if (!database.ok()) return process.fail(database.status());
 
   // One connection per worker thread, plus one for the health probe.
-  postgres::Pool pool({database, static_cast<size_t>(threads) + 1}, process.clock());
+  postgres::Pool pool({*database, options.size("threads") + 1}, process.clock());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   if (!process.wait_until("schema", [&] { return postgres::check_schema_version(pool); })) return 0;
   postgres::HealthProbe probe(pool);
   inventory::Store store(pool, "inventory");
-  rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
+  rpc::Server server({.listen = process.listen(), .threads = options.size("threads")},
                      process.clock());
   inventory::add_service(server, store, process.metrics());
   server.export_metrics(process.metrics());

@@ -3,7 +3,7 @@
 set -eu
 for program in "$@"; do
   "$program" --help | awk -v program="${program##*/}" '
-    $1 ~ /^--/ && $1 != "--version" && $1 != "--check-options" {
+    $1 ~ /^--/ && $1 != "--version" {
       options++
       variable = "BOOKSTORE_" toupper(substr($1, 3))
       gsub("-", "_", variable)

@@ -2,11 +2,14 @@
 // gRPC.
 #include <sys/stat.h>
 
+#include "base/installation.h"
 #include "catalogue/import/samples.h"
 #include "catalogue/tables/sample_table.h"
+#include "configuration/option_table.h"
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
 #include "crypto/key_ring.h"
+#include "crypto/platform_key.h"
 #include "http/server.h"
 #include "orchestrator/admin_api/import_route.h"
 #include "orchestrator/admin_api/outbox/mail_composer.h"
@@ -23,6 +26,7 @@
 #include "outbox/relay.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
+#include "process/database_options.h"
 #include "process/key_watch.h"
 #include "process/process.h"
 #include "telemetry/log.h"
@@ -46,22 +50,24 @@ void export_supervisor_heartbeat(const std::string& logs, bookstore::telemetry::
 
 int main(int argc, char** argv) {
   using namespace bookstore;
-  process::Process process({.name = "orchestrator",
-                            .description = "Serves the HTTP API for checkout, orders and books.",
-                            .listen = "localhost:8080",
-                            .public_http = true},
-                           argc, argv);
-  orchestrator::Options options;
-  options.declare(process);
+  process::Program program = configuration::program_of(configuration::kOrchestrator);
+  program.options.declaration("key-file").required = !crypto::platform_key_is_in_environment();
+  program.options.declaration("pages").default_value = base::installed_data("web").string();
+  process::Process process(std::move(program), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
-  if (const auto status = options.finalize(); !status.ok()) return process.fail(status);
+  const process::Options& values = process.options();
+  const auto database = process::configure_database(values);
+  if (!database.ok()) return process.fail(database.status());
+  auto derived = orchestrator::read_options(values);
+  if (!derived.ok()) return process.fail(derived.status());
+  orchestrator::Options& options = *derived;
   const auto settings = orchestrator::SettingsWatch::start(
-      options.shop_settings, options.payments.provider, process.clock());
+      values.text("shop-settings"), options.payments.provider, process.clock());
   if (!settings.ok()) return process.fail(settings.status());
   (*settings)->add_monitoring(process.readiness(), process.metrics());
   options.runner.settings = &(*settings)->settings();
-  const auto load_key = [&options] {
-    return crypto::load_platform_key(options.key_file, crypto::IfMissing::kFail);
+  const auto load_key = [&values] {
+    return crypto::load_platform_key(values.text("key-file"), crypto::IfMissing::kFail);
   };
   auto key = load_key();
   if (!key.ok()) return process.fail(key.status());
@@ -78,7 +84,7 @@ int main(int argc, char** argv) {
   if (!admin_token.ok()) return process.fail(admin_token.status());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   const auto check_schema = [&] {
-    postgres::Pool pool({options.database, 1}, process.clock());
+    postgres::Pool pool({*database, 1}, process.clock());
     return postgres::check_schema_version(pool);
   };
   if (!process.wait_until("schema", check_schema)) return 0;
@@ -105,7 +111,7 @@ int main(int argc, char** argv) {
   process.readiness().add_warning("admin_token", [&token_watch] { return token_watch.issue(); });
   backends.forced_breakers.start_polling();
   backends.export_metrics(process.metrics());
-  export_supervisor_heartbeat(options.logs, process.metrics());
+  export_supervisor_heartbeat(values.text("logs"), process.metrics());
   postgres::HealthProbe probe(backends.pool);
   process.readiness().add_check("postgresql", [&probe] { return probe.issue(); });
   process.readiness().add_warning("checkouts",
@@ -129,16 +135,15 @@ int main(int argc, char** argv) {
     return orchestrator::compose_mail(backends.context, pool, message,
                                       orchestrator::OrderLink::kValid);
   };
-  const outbox::Relay relay(options.database, options.mail.smtp, compose_mail, keys,
-                            process.clock());
+  const outbox::Relay relay(*database, options.mail.smtp, compose_mail, keys, process.clock());
   relay.export_metrics(process.metrics());
   process.readiness().add_warning("mail", [&relay] { return relay.mail_issue(); });
   http::Router router;
   orchestrator::add_routes(router, backends.context, backends.subscriptions, backends.status_stream,
                            process.readiness());
   const auto pages = std::make_shared<orchestrator::WebPages>();
-  if (!options.pages.empty()) {
-    auto loaded = orchestrator::add_static_files(router, options.pages);
+  if (!values.text("pages").empty()) {
+    auto loaded = orchestrator::add_static_files(router, values.text("pages"));
     if (!loaded.ok()) return process.fail(loaded.status());
     *pages = *std::move(loaded);
     orchestrator::add_page_routes(router, backends.context, pages);
@@ -147,8 +152,7 @@ int main(int argc, char** argv) {
   orchestrator::add_request_limits(router, backends.context, process.metrics());
   orchestrator::add_error_pages(router, backends.context, pages);
   orchestrator::add_base_path(router, options.site.url.base_path);
-  http::Server::Config server_config = options.server_config(process.listen());
-  server_config.reuse_port = process.reuse_port();
+  http::Server::Config server_config = options.server_config();
   server_config.body_limit_override = orchestrator::import_body_rule(backends.context);
   http::Server server(std::move(server_config), router, process.clock(), process.random(),
                       &process.metrics());

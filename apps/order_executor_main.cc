@@ -7,6 +7,8 @@
 #include "absl/cleanup/cleanup.h"
 #include "base/status.h"
 #include "cluster_record/cluster_store.h"
+#include "configuration/option_table.h"
+#include "order_executor/coordinator/rpc_participants.h"
 #include "order_executor/metrics.h"
 #include "order_executor/options.h"
 #include "order_executor/server/event_log.h"
@@ -18,6 +20,7 @@
 #include "orders/forced_breakers.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
+#include "process/database_options.h"
 #include "process/process.h"
 
 namespace {
@@ -36,27 +39,26 @@ absl::Status bootstrap_benchmark(order_executor::Disk& disk,
 }
 
 int run(int argc, char** argv) {
-  process::Process process({.name = "order_executor",
-                            .description = "Executes the orders of the bookstore exactly once.",
-                            .listen = "127.0.0.1:7201"},
-                           argc, argv);
-  order_executor::Options options;
-  options.declare(process);
+  process::Process process(configuration::program_of(configuration::kExecutor), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
+  const process::Options& options = process.options();
+  const auto database = process::configure_database(options);
+  if (!database.ok()) return process.fail(database.status());
+  const bool benchmark = options.flag("benchmark");
 
-  const auto cluster = options.transport_config(process.listen());
+  const auto cluster = order_executor::transport_config(options);
   if (!cluster.ok()) return process.fail(cluster.status());
-  auto config = options.node(*cluster);
+  auto config = order_executor::node_config(options, *cluster);
   if (!config.ok()) return process.fail(config.status());
-  auto disk = order_executor::PosixDisk::open_directory(options.data);
+  auto disk = order_executor::PosixDisk::open_directory(options.text("data"));
   if (!disk.ok()) return process.fail(disk.status());
 
   // One connection each for the projector, the history writer, the cluster record, the breaker
   // overrides and the health probe.
-  postgres::Pool pool({options.benchmark ? kNoDatabase : options.database, 5}, process.clock());
+  postgres::Pool pool({benchmark ? kNoDatabase : *database, 5}, process.clock());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   const auto check_schema = [&] { return postgres::check_schema_version(pool); };
-  if (!options.benchmark && !process.wait_until("schema", check_schema)) return 0;
+  if (!benchmark && !process.wait_until("schema", check_schema)) return 0;
   postgres::HealthProbe probe(pool);
   orders::Store store(pool);
   orders::HistoryWriter histories({}, pool);
@@ -69,8 +71,10 @@ int run(int argc, char** argv) {
       process.clock());
   orders::ForcedBreakers breaker_overrides(pool, resilience::ActivePolicy::of_process());
   breaker_overrides.start_polling();
-  options.participants.calls_allowed = [&breaker_overrides] { return breaker_overrides.loaded(); };
-  order_executor::RpcParticipants participants(options.participants, process.clock(),
+  order_executor::RpcParticipants::Config participants_config{
+      .inventory = options.list("inventory"), .payment = options.list("payment")};
+  participants_config.calls_allowed = [&breaker_overrides] { return breaker_overrides.loaded(); };
+  order_executor::RpcParticipants participants(participants_config, process.clock(),
                                                process.random());
   order_executor::GrpcTransport peers(*cluster, process.clock(), process.random());
   order_executor::StatusLog status_log(process.clock());
@@ -82,7 +86,7 @@ int run(int argc, char** argv) {
     known_projected_index = status.known_projected_index;
     if (!status.may_project) projector.clear();
   };
-  if (options.benchmark) {
+  if (benchmark) {
     const absl::Status bootstrapped = bootstrap_benchmark(**disk, *config, *cluster);
     if (!bootstrapped.ok()) return process.fail(bootstrapped);
   } else {
@@ -103,7 +107,7 @@ int run(int argc, char** argv) {
   const auto started = node.start(
       order_executor::log_and_project(projector), [&](const auto& reason) { process.stop(reason); },
       notes);
-  if (!started.ok()) return process.fail(base::annotate(started, options.data));
+  if (!started.ok()) return process.fail(base::annotate(started, options.text("data")));
   order_executor::log_recovery(notes, node.status());
   projector.start([&](auto ids) { node.projected(std::move(ids)); });
   // The projector outlives the node, which it calls when a database write completes.
@@ -119,8 +123,7 @@ int run(int argc, char** argv) {
       "disk", [&] { return node.status().slow_disk; }, /*required=*/false);
   process.readiness().add_check(
       "commits", [&] { return node.status().slow_database; }, /*required=*/false);
-  if (!options.benchmark)
-    process.readiness().add_check("postgresql", [&] { return probe.issue(); });
+  if (!benchmark) process.readiness().add_check("postgresql", [&] { return probe.issue(); });
   if (const auto port = server.start(); !port.ok()) return process.fail(port.status());
   process.set_ready(true);
   return process.run_until_stopped([&](base::Deadline deadline) {

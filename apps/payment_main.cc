@@ -2,6 +2,7 @@
 // authorises, captures and voids payments at the provider.
 #include <optional>
 
+#include "configuration/option_table.h"
 #include "payment/intents/authoriser.h"
 #include "payment/intents/daily_comparison.h"
 #include "payment/intents/intent_sweeper.h"
@@ -38,41 +39,25 @@ constexpr size_t kAuthoriseConnections = 12;
 constexpr base::DurationMs kStripeComparisonIntervalMs = 3'600'000;
 
 int run(int argc, char** argv) {
-  process::Process process({.name = "payment",
-                            .description = "Tokenises cards and processes payments.",
-                            .listen = "127.0.0.1:7105"},
-                           argc, argv);
-  std::string database;
-  std::string sandbox_database;
-  // Exceeds the threads that an unresponsive provider can block, and leaves room for a burst of
-  // tokenisation calls.
-  int64_t threads = 32;
-  int64_t provider_threads = 32;  // the orders of a batch are sent to the provider in parallel
-  base::DurationMs sandbox_latency_ms = 0;
-  process::declare_database(process, &database);
-  process.option("sandbox-database", &sandbox_database,
-                 "PostgreSQL URL of the sandbox provider (default: --database)");
-  process.duration("sandbox-latency", &sandbox_latency_ms,
-                   "Delay of each payment call to the sandbox provider, for measurements", 0,
-                   10'000);
-  process.option("threads", &threads, "Worker threads", 1, 64);
-  process.option("provider-threads", &provider_threads,
-                 "Maximum concurrent authorisations, and as many captures", 1, 64);
-  payment::stripe::Options stripe_options;
-  stripe_options.declare(process);
+  process::Process process(configuration::program_of(configuration::kPayment), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
-  auto stripe_config = stripe_options.load();
+  const process::Options& options = process.options();
+  const auto database = process::configure_database(options);
+  if (!database.ok()) return process.fail(database.status());
+  auto stripe_config = payment::stripe::read_config(options);
   if (!stripe_config.ok()) return process.fail(stripe_config.status());
 
-  postgres::Pool pool({database, kConnections}, process.clock());
+  postgres::Pool pool({*database, kConnections}, process.clock());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   if (!process.wait_until("schema", [&] { return postgres::check_schema_version(pool); })) return 0;
+  const std::string sandbox_database = options.text("sandbox-database");
   // The sandbox simulates an external provider, so it has its own connections and transactions.
   postgres::Pool sandbox_pool(
-      {sandbox_database.empty() ? database : sandbox_database, kSandboxConnections},
+      {sandbox_database.empty() ? *database : sandbox_database, kSandboxConnections},
       process.clock());
   postgres::HealthProbe probe(pool);
-  payment::SandboxProvider sandbox(sandbox_pool, process.random(), sandbox_latency_ms);
+  payment::SandboxProvider sandbox(sandbox_pool, process.random(),
+                                   options.duration_ms("sandbox-latency"));
   payment::SandboxRefunds sandbox_refunds(sandbox_pool, process.random());
   payment::Provider* provider = &sandbox;
   payment::ProviderLedger* ledger = &sandbox;
@@ -106,20 +91,20 @@ int run(int argc, char** argv) {
   sweeper.sweep(base::Deadline::after(process.clock(), kFirstSweepTimeoutMs)).IgnoreError();
   payment::IntentSettlements settlements(*provider, sandbox, process.clock(), process.random());
   payment::Payments payments(pool, settlements,
-                             {.provider_threads = static_cast<size_t>(provider_threads),
+                             {.provider_threads = options.size("provider-threads"),
                               .payment_ended = [&sweeper] { sweeper.payment_ended(); },
                               .ledger_check = &ledger_check});
   payment::IntentSweeper intent_sweeper(pool, settlements, {.ledger_check = &ledger_check});
-  postgres::Pool authorise_pool({database, kAuthoriseConnections}, process.clock());
+  postgres::Pool authorise_pool({*database, kAuthoriseConnections}, process.clock());
   payment::Authoriser authoriser(authorise_pool, *provider, &ledger_check);
   payment::Refunds refunds(pool, provider->name(), refund_provider, sandbox_refunds,
                            process.metrics());
   payment::Resolver resolver(pool, *provider, refund_provider);
-  rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
+  rpc::Server server({.listen = process.listen(), .threads = options.size("threads")},
                      process.clock());
   payment::add_service(server, vault, payments, process.metrics());
   payment::add_intent_methods(server, vault, authoriser, process.clock(),
-                              {.threads = static_cast<size_t>(provider_threads)});
+                              {.threads = options.size("provider-threads")});
   payment::add_refund_methods(server, refunds, sandbox_refunds, process.clock());
   payment::add_resolve_method(server, resolver);
   payment::add_recovery_methods(server, *ledger, payments);

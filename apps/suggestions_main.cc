@@ -2,6 +2,7 @@
 // from their content and from purchase history.
 #include "base/installation.h"
 #include "base/status.h"
+#include "configuration/option_table.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
 #include "process/checker_options.h"
@@ -32,42 +33,27 @@ std::string load_multilingual(suggestions::Models& models, const std::string& fo
 }
 
 int run(int argc, char** argv) {
-  process::Process process({.name = "suggestions",
-                            .description = "Recommends books and maintains their embeddings.",
-                            .listen = "127.0.0.1:7103"},
-                           argc, argv);
-  std::string database, model_folder, model_revision, accepted_pgvector, precision = "fp32",
-                                                                         previous_model;
-  std::string multilingual_folder;
-  bool own_model = false;
-  int64_t threads = 4;
-  process::declare_database(process, &database);
-  model_folder = base::installed_data("model").string();
-  process.option(
-      "model", &model_folder, "Folder of the embedding model",
-      model_folder.empty() ? process::Process::Required::kYes : process::Process::Required::kNo);
-  process.flag("own-model", &own_model, "Accept any BERT sentence-transformers model");
-  process.option("model-revision", &model_revision, "Required revision of the model");
-  process.option("precision", &precision, "Inference precision: fp32, or int8 (faster)");
-  process.option("previous-model", &previous_model,
-                 "Model that serves queries until --model has embedded every book");
-  process.option(
-      "multilingual-model", &multilingual_folder,
-      "Folder of paraphrase-multilingual-MiniLM-L12-v2, for searches in other languages");
-  process.option("accept-pgvector", &accepted_pgvector,
-                 "Minimum pgvector version (default: 0.8.6)");
-  process.option("threads", &threads, "Worker threads, one database connection each", 1, 64);
-  process::CheckerOptions checker(process, "suggestions");
-  if (const auto exit_code = checker.parse()) return *exit_code;
+  process::Program program = configuration::program_of(configuration::kSuggestions);
+  process::Option& model_option = program.options.declaration("model");
+  model_option.default_value = base::installed_data("model").string();
+  model_option.required = model_option.default_value.empty();
+  process::Process process(std::move(program), argc, argv);
+  if (const auto exit_code = process.parse()) return *exit_code;
+  const process::Options& options = process.options();
+  const auto database = process::configure_database(options);
+  if (!database.ok()) return process.fail(database.status());
+  const std::string multilingual_folder = options.text("multilingual-model");
+  const std::string precision = options.text("precision");
   // One connection per worker thread, plus one each for the indexers, the purchase follower and the
   // health probe.
   const size_t indexers = multilingual_folder.empty() ? 1 : 2;
-  postgres::Pool pool({database, static_cast<size_t>(threads) + indexers + 2}, process.clock());
+  postgres::Pool pool({*database, options.size("threads") + indexers + 2}, process.clock());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   if (!process.wait_until("schema", [&] { return postgres::check_schema_version(pool); })) return 0;
   postgres::HealthProbe probe(pool);
   const auto models = suggestions::Models::load(
-      {model_folder, own_model, model_revision, precision}, previous_model, pool, database);
+      {options.text("model"), options.flag("own-model"), options.text("model-revision"), precision},
+      options.text("previous-model"), pool, *database);
   if (!models.ok()) return process.fail(models.status());
   const std::string multilingual_error =
       load_multilingual(**models, multilingual_folder, precision);
@@ -75,7 +61,8 @@ int run(int argc, char** argv) {
   suggestions::ServedModel& model = (*models)->current();
   suggestions::Store store(pool, model.revision());
   const auto start = base::Deadline::after(process.clock(), kStartupTimeoutMs);
-  if (const auto status = store.check_pgvector(accepted_pgvector, start); !status.ok())
+  if (const auto status = store.check_pgvector(options.text("accept-pgvector"), start);
+      !status.ok())
     return process.fail(status);
   suggestions::Indexer indexer((*models)->indexer_config(), store, model.encoder(), process.clock(),
                                process.metrics());
@@ -90,14 +77,15 @@ int run(int argc, char** argv) {
   suggestions::SearchService search(
       search_config, (*models)->for_queries([&indexer] { return indexer.complete(); }),
       process.clock(), process.metrics());
-  suggestions::PurchaseFollower follower({database}, pool, process.clock(), process.metrics());
+  suggestions::PurchaseFollower follower({*database}, pool, process.clock(), process.metrics());
   suggestions::Service service(
-      {.orders_max = checker.orders_max(),
+      {.orders_max = options.size("orders-max"),
        .multilingual_store = multilingual != nullptr ? &multilingual->store() : nullptr},
       store, {pool, store, (*models)->current().settings().unrelated_cosine}, process.clock(),
       process.metrics());
-  causality::OrderRegistry ledger(checker.registry_config(), process.clock());
-  rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
+  causality::OrderRegistry ledger(process::registry_config(options, "suggestions"),
+                                  process.clock());
+  rpc::Server server({.listen = process.listen(), .threads = options.size("threads")},
                      process.clock(), &ledger);
   service.register_on(server);
   search.register_on(server);

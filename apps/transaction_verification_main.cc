@@ -3,6 +3,7 @@
 #include <string>
 
 #include "causality/order_registry.h"
+#include "configuration/option_table.h"
 #include "process/checker_options.h"
 #include "process/process.h"
 #include "rpc/clean_up.h"
@@ -12,16 +13,14 @@
 
 int main(int argc, char** argv) {
   using namespace bookstore;
-  process::Process process({.name = "transaction_verification",
-                            .description = "Checks cards and billing addresses before payment.",
-                            .listen = "127.0.0.1:7101"},
-                           argc, argv);
-  process::CheckerOptions checker(process, "verification");
-  if (const auto exit_code = checker.parse()) return *exit_code;
+  process::Process process(configuration::program_of(configuration::kVerification), argc, argv);
+  if (const auto exit_code = process.parse()) return *exit_code;
+  const process::Options& options = process.options();
 
-  causality::OrderRegistry ledger(checker.registry_config(), process.clock());
-  transaction_verification::Service service({.orders_max = checker.orders_max()}, process.clock(),
-                                            process.metrics());
+  causality::OrderRegistry ledger(process::registry_config(options, "verification"),
+                                  process.clock());
+  transaction_verification::Service service({.orders_max = options.size("orders-max")},
+                                            process.clock(), process.metrics());
   rpc::Server server({.listen = process.listen()}, process.clock(), &ledger);
   service.register_on(server);
   rpc::add_clean_up(server, ledger, process.metrics(),

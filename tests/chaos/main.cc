@@ -4,6 +4,7 @@
 #include "absl/strings/str_join.h"
 #include "cli/command_summary.h"
 #include "cli/common_options.h"
+#include "configuration/option_table.h"
 #include "platform/service_specs.h"
 #include "telemetry/log.h"
 #include "tests/chaos/chaos.h"
@@ -27,7 +28,7 @@ void add_chaos(CLI::App& app, int& exit_code) {
                     "pay with card numbers instead of payment methods");
   command->add_option("--orchestrators", options->orchestrators, "number of orchestrators")
       ->capture_default_str()
-      ->check(CLI::Range(1, platform::kOrchestratorsMax));
+      ->check(CLI::Range(1, configuration::kOrchestratorsMax));
   command
       ->add_option("--minutes", options->minutes,
                    "run for this long instead of --rounds; by default all faults, shuffled")

@@ -22,7 +22,7 @@ endforeach()
 add_executable(order_executor_ahead EXCLUDE_FROM_ALL ${sources})
 target_include_directories(order_executor_ahead PRIVATE "${ahead}")
 target_link_libraries(order_executor_ahead PRIVATE causality cluster_record contracts forced_breakers orders participant
-                      postgres process raft rpc)
+                      configuration postgres process raft rpc)
 if(BOOKSTORE_UNITY)
   set_target_properties(order_executor_ahead PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
 endif()

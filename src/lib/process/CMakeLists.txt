@@ -16,12 +16,14 @@ add_custom_command(OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/version.cc"
           "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/version.cc" -P "${CMAKE_CURRENT_SOURCE_DIR}/version.cmake"
   DEPENDS version.cc.in version.cmake ${head_log} VERBATIM)
 
+bookstore_library(NAME process_core LAYER 1 HDRS options.h SRCS options.cc DEPS base EXTERNAL absl)
+
 bookstore_library(NAME process LAYER 3
-  HDRS checker_options.h clock_host.h database_options.h file_watch.h health_routes.h key_watch.h options.h policy_options.h process.h readiness.h service_manager.h transport_options.h version.h
-  SRCS checker_options.cc clock_host.cc file_watch.cc health_routes.cc key_watch.cc options.cc policy_options.cc process.cc readiness.cc service_manager.cc transport_options.cc
+  HDRS checker_options.h clock_host.h command_line.h database_options.h file_watch.h health_routes.h key_watch.h policy_options.h process.h readiness.h service_manager.h transport_options.h version.h
+  SRCS clock_host.cc command_line.cc file_watch.cc health_routes.cc key_watch.cc policy_options.cc process.cc readiness.cc service_manager.cc transport_options.cc
        "${CMAKE_CURRENT_BINARY_DIR}/version.cc"
-  DEPS base causality contracts crypto failure_policy_file json otlp postgres resilience telemetry http rpc
+  DEPS base causality contracts crypto failure_policy_file json otlp postgres process_core resilience telemetry http rpc
   EXTERNAL absl cli11 jemalloc threads)
 
-bookstore_test(NAME process_test DEPS process
+bookstore_test(NAME process_test DEPS configuration process
   SRCS clock_host_test.cc options_test.cc process_test.cc policy_options_test.cc readiness_test.cc transport_options_test.cc)

@@ -1,7 +1,5 @@
 #include "process/clock_host.h"
 
-#include <utility>
-
 #include "base/bytes.h"
 #include "causality/host_name.h"
 #include "telemetry/log.h"
@@ -30,16 +28,13 @@ std::string clock_host(std::string_view role, std::string_view name) {
   return host;
 }
 
-void declare_clock_host(Process& process, std::string role, std::string* host) {
-  process.option("clock-host", host,
-                 "Name in vector clocks, unique per instance; a long name is replaced with a hash");
-  process.after_parse([role = std::move(role), host] {
-    const std::string given = std::exchange(*host, clock_host(role, *host));
-    if (given != *host)
-      telemetry::log(telemetry::Level::kInfo, "clock_host_derived",
-                     {{"name", given}, {"host", *host}});
-    return absl::OkStatus();
-  });
+std::string read_clock_host(const Options& options, std::string_view role) {
+  const std::string given = options.text("clock-host");
+  std::string host = clock_host(role, given);
+  if (!given.empty() && given != host)
+    telemetry::log(telemetry::Level::kInfo, "clock_host_derived",
+                   {{"name", given}, {"host", host}});
+  return host;
 }
 
 }  // namespace bookstore::process

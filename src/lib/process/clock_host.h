@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "process/process.h"
+#include "process/options.h"
 
 namespace bookstore::process {
 
@@ -13,7 +13,7 @@ namespace bookstore::process {
 // than [a-z0-9_-], such as most pod names, is replaced with a hash of five characters.
 std::string clock_host(std::string_view role, std::string_view name);
 
-// Declares --clock-host. After parsing, `*host` holds the result of clock_host().
-void declare_clock_host(Process& process, std::string role, std::string* host);
+// Returns clock_host() for --clock-host, and logs the result if it differs from the given name.
+std::string read_clock_host(const Options& options, std::string_view role);
 
 }  // namespace bookstore::process

@@ -1,28 +1,21 @@
 #pragma once
 
-#include <memory>
 #include <string>
 
+#include "base/status.h"
 #include "postgres/connect.h"
-#include "process/process.h"
+#include "process/options.h"
 
 namespace bookstore::process {
 
-// Declares --database, which sets `*url`, and --database-password-file. Process::parse() fails if
-// either is unusable. Inline, so that a service without a database does not load libpq.
-inline void declare_database(Process& process, std::string* url,
-                             Process::Required required = Process::Required::kYes) {
-  const auto file = std::make_shared<std::string>();
-  process.option("database", url, "PostgreSQL URL", required);
-  process.option("database-password-file", file.get(),
-                 "File containing the password, if --database has none; read for each connection");
-  process.after_parse([url, required] {
-    if (url->empty() && required == Process::Required::kYes)
-      return absl::InvalidArgumentError("--database is empty; set it to a PostgreSQL URL");
-    return postgres::check_conninfo(*url);
-  });
-  process.after_parse(
-      [file] { return file->empty() ? absl::OkStatus() : postgres::use_password_file(*file); });
+// Returns --database, and makes all connections of this process use --database-password-file.
+// Returns an error if either is unusable. Inline, so that a service without a database does not
+// load libpq.
+inline absl::StatusOr<std::string> configure_database(const Options& options) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::check_conninfo(options.text("database")));
+  if (const std::string file = options.text("database-password-file"); !file.empty())
+    BOOKSTORE_RETURN_IF_ERROR(postgres::use_password_file(file));
+  return options.text("database");
 }
 
 }  // namespace bookstore::process

@@ -1,59 +1,125 @@
 #include "process/options.h"
 
-#include <CLI/CLI.hpp>
-#include <cstdio>
-#include <cstdlib>
+#include <algorithm>
 
-#include "http/address.h"
-#include "process/version.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "base/check.h"
 
 namespace bookstore::process {
 namespace {
 
-constexpr int kExitWrongOption = 2;
-constexpr char kCheckOptions[] = "--check-options";
+using Kind = OptionType::Kind;
 
-// Maps "key-file" to "BOOKSTORE_KEY_FILE".
-std::string environment_name(const std::string& name) {
-  std::string result = "BOOKSTORE_";
-  for (const char c : name) {
-    result += c == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  }
-  return result;
+std::optional<int64_t> parse_integer(const std::string& text) {
+  int64_t number = 0;
+  return absl::SimpleAtoi(text, &number) ? std::optional(number) : std::nullopt;
 }
 
-std::vector<std::string> split_list(const std::string& text) {
-  std::vector<std::string> items;
-  size_t begin = 0;
-  for (;;) {
-    const size_t end = text.find(',', begin);
-    items.push_back(text.substr(begin, end - begin));
-    if (end == std::string::npos) return items;
-    begin = end + 1;
-  }
+std::string duration_text(base::DurationMs duration_ms) {
+  return duration_ms % 1'000 == 0 ? absl::StrCat(duration_ms / 1'000, "s")
+                                  : absl::StrCat(duration_ms, "ms");
 }
 
-// With this prefix, a host name stands for all addresses that it resolves to.
-constexpr std::string_view kDns = "dns:///";
-
-std::string address_error(const std::string& text) {
-  if (http::parse_address(text)) return "";
-  return "'" + text + "' is not HOST:PORT";
-}
-
-// Returns a validator that has no description in --help.
-CLI::Validator check(std::function<std::string(const std::string&)> error_of) {
-  return CLI::Validator([error_of](std::string& text) { return error_of(text); }, "");
-}
-
-// Matches both forms of a connection string: postgresql://user:secret@host and key=value. Also
-// matches a Stripe secret that was given in place of a file name or a publishable key.
-bool may_contain_secret(const std::string& value) {
-  return value.find_first_of("@=") != std::string::npos || value.starts_with("sk_") ||
-         value.starts_with("rk_") || value.starts_with("whsec_");
+// Does not quote the value, which may be a misplaced secret.
+std::string choice_error(const OptionType& type, const std::string& value) {
+  const std::vector<std::string> choices = absl::StrSplit(type.value_name, '|');
+  if (std::ranges::count(choices, value) > 0) return "";
+  return absl::StrCat("must be ", absl::StrJoin(choices.begin(), choices.end() - 1, ", "), " or ",
+                      choices.back());
 }
 
 }  // namespace
+
+size_t Options::index_of(std::string_view name) const {
+  const auto found = std::ranges::find(declarations_, name, &Option::name);
+  BOOKSTORE_CHECK(found != declarations_.end(), "this program has no option ", std::string(name));
+  return static_cast<size_t>(found - declarations_.begin());
+}
+
+Option& Options::declaration(std::string_view name) {
+  return declarations_[index_of(name)];
+}
+
+Options& Options::set(std::string_view name, std::string value) {
+  values_[index_of(name)] = std::move(value);
+  return *this;
+}
+
+bool Options::is_set(std::string_view name) const {
+  return values_.contains(index_of(name));
+}
+
+std::string Options::text(std::string_view name) const {
+  const size_t index = index_of(name);
+  return values_.contains(index) ? values_.at(index) : declarations_[index].default_value;
+}
+
+bool Options::flag(std::string_view name) const {
+  const std::string value = text(name);
+  BOOKSTORE_CHECK(value == "true" || value == "false", std::string(name), " is not a flag");
+  return value == "true";
+}
+
+int64_t Options::integer(std::string_view name) const {
+  const auto value = parse_integer(text(name));
+  BOOKSTORE_CHECK(value.has_value(), std::string(name), " is not an integer");
+  return *value;
+}
+
+size_t Options::size(std::string_view name) const {
+  return static_cast<size_t>(integer(name));
+}
+
+base::DurationMs Options::duration_ms(std::string_view name) const {
+  const auto value_ms = parse_duration(text(name));
+  BOOKSTORE_CHECK(value_ms.has_value(), std::string(name), " is not a duration");
+  return *value_ms;
+}
+
+std::vector<std::string> Options::list(std::string_view name) const {
+  const std::string value = text(name);
+  if (value == "none") return {};
+  return absl::StrSplit(value, ',', absl::SkipEmpty());
+}
+
+std::string Options::summary() const {
+  std::vector<std::string> items;
+  for (const auto& [index, value] : values_) {
+    const Option& option = declarations_[index];
+    if (value != option.default_value)
+      items.push_back("--" + option.name + (option.secret ? " …" : "=" + value));
+  }
+  return absl::StrJoin(items, " ");
+}
+
+std::string value_error(const OptionType& type, const std::string& value) {
+  const auto in_bounds = [&type](std::optional<int64_t> number) {
+    return number.has_value() && *number >= type.min && *number <= type.max;
+  };
+  if (type.kind == Kind::kFlag && value != "true" && value != "false")
+    return absl::StrCat("'", value, "' is neither true nor false");
+  if (type.kind == Kind::kInteger && !in_bounds(parse_integer(value)))
+    return absl::StrCat("'", value, "' is not a number from ", describe_bounds(type));
+  if (type.kind == Kind::kDuration && !in_bounds(parse_duration(value)))
+    return absl::StrCat("'", value, "' is not a duration from ", describe_bounds(type));
+  if (type.kind == Kind::kChoice) return choice_error(type, value);
+  return type.check == nullptr ? "" : type.check(value);
+}
+
+std::string describe_bounds(const OptionType& type) {
+  if (type.kind == Kind::kInteger) return absl::StrCat(type.min, " to ", type.max);
+  if (type.kind != Kind::kDuration) return "";
+  return absl::StrCat(duration_text(type.min), " to ", duration_text(type.max));
+}
+
+std::string variable_name(std::string_view option) {
+  std::string name = "BOOKSTORE_";
+  for (const char c : option) name += c == '-' ? '_' : absl::ascii_toupper(c);
+  return name;
+}
 
 std::optional<base::DurationMs> parse_duration(const std::string& text) {
   size_t digits = 0;
@@ -67,128 +133,6 @@ std::optional<base::DurationMs> parse_duration(const std::string& text) {
   if (unit == "h") return number * 3'600'000;
   if (unit == "d" && digits <= 9) return number * 86'400'000;
   return std::nullopt;
-}
-
-Options::Options(const std::string& name, const std::string& description)
-    : name_(name), app_(std::make_unique<CLI::App>(description, name)) {
-  // CLI11 2.1 reads the file before the environment, so the variable is passed as the default.
-  const char* const variable = std::getenv("BOOKSTORE_CONFIG");
-  const std::string file = variable == nullptr ? "" : variable;
-  app_->set_config("--config", file, "Configuration file (TOML or INI)", !file.empty())
-      ->envname("BOOKSTORE_CONFIG");
-  app_->allow_config_extras(CLI::config_extras_mode::error);
-  app_->set_version_flag("--version", name + " " + version());
-  app_->add_flag(kCheckOptions)
-      ->description("As the first argument: validate the options and exit");
-  app_->get_formatter()->column_width(36);
-}
-
-Options::~Options() = default;
-
-std::string Options::summary() const {
-  std::string text;
-  for (const CLI::Option* option : app_->get_options()) {
-    if (option->count() == 0) continue;
-    const std::string value = option->as<std::string>();
-    if (value == option->get_default_str()) continue;
-    text += (text.empty() ? "--" : " --") + option->get_single_name();
-    text += may_contain_secret(value) ? " …" : "=" + value;
-  }
-  return text;
-}
-
-void Options::text(const std::string& name, std::string* value, const std::string& help,
-                   bool required) {
-  auto* option = app_->add_option("--" + name, *value, help)->capture_default_str();
-  option->envname(environment_name(name));
-  if (required) option->required();
-}
-
-void Options::integer(const std::string& name, int64_t* value, const std::string& help, int64_t min,
-                      int64_t max) {
-  app_->add_option("--" + name, *value, help)
-      ->capture_default_str()
-      ->envname(environment_name(name))
-      ->check(CLI::Range(min, max));
-}
-
-void Options::flag(const std::string& name, bool* value, const std::string& help) {
-  app_->add_flag("--" + name, *value, help)->envname(environment_name(name));
-}
-
-void Options::address(const std::string& name, std::string* value, const std::string& help,
-                      bool required) {
-  auto* option = app_->add_option("--" + name, *value, help)
-                     ->capture_default_str()
-                     ->type_name("HOST:PORT")
-                     ->check(check(address_error));
-  option->envname(environment_name(name));
-  if (required) option->required();
-}
-
-void Options::addresses(const std::string& name, std::vector<std::string>* value,
-                        const std::string& help, bool required) {
-  auto* option = app_->add_option_function<std::string>(
-      "--" + name, [value](const std::string& text) { *value = split_list(text); }, help);
-  option->type_name("HOST:PORT[,…]")
-      ->envname(environment_name(name))
-      ->check(check([](const std::string& text) -> std::string {
-        for (const std::string& item : split_list(text)) {
-          const size_t prefix = item.starts_with(kDns) ? kDns.size() : 0;
-          if (std::string error = address_error(item.substr(prefix)); !error.empty()) return error;
-        }
-        return "";
-      }));
-  if (required) option->required();
-  lists_.emplace_back(name, value);
-}
-
-std::vector<Options::Address> Options::peer_addresses() const {
-  std::vector<Address> peers;
-  for (const auto& [option, list] : lists_) {
-    for (const std::string& address : *list) peers.push_back({option, address});
-  }
-  return peers;
-}
-
-void Options::duration(const std::string& name, base::DurationMs* value_ms, const std::string& help,
-                       base::DurationMs min_ms, base::DurationMs max_ms) {
-  app_->add_option_function<std::string>(
-          "--" + name,
-          [value_ms](const std::string& text) { *value_ms = parse_duration(text).value(); }, help)
-      ->default_str(std::to_string(*value_ms) + "ms")
-      ->type_name("DURATION")
-      ->envname(environment_name(name))
-      ->check(check([min_ms, max_ms](const std::string& text) -> std::string {
-        const auto parsed = parse_duration(text);
-        if (!parsed) return "'" + text + "' is not a duration such as 250ms or 2s";
-        if (*parsed >= min_ms && *parsed <= max_ms) return "";
-        return "'" + text + "' is not between " + std::to_string(min_ms) + "ms and " +
-               std::to_string(max_ms) + "ms";
-      }));
-}
-
-void Options::choice(const std::string& name, std::string* value, const std::string& help,
-                     const std::vector<std::string>& choices) {
-  app_->add_option("--" + name, *value, help)
-      ->capture_default_str()
-      ->envname(environment_name(name))
-      ->check(CLI::IsMember(choices));
-}
-
-std::optional<int> Options::parse(int argc, const char* const* argv) {
-  const bool check_only = argc > 1 && std::string_view(argv[1]) == kCheckOptions;
-  if (check_only)
-    for (CLI::Option* option : app_->get_options()) option->required(false);
-  try {
-    app_->parse(argc, argv);
-    return check_only ? std::optional(0) : std::nullopt;
-  } catch (const CLI::Success& success) {  // --help, --version
-    return app_->exit(success);
-  } catch (const CLI::ParseError& error) {
-    std::fprintf(stderr, "%s: %s\n", name_.c_str(), error.what());
-    return kExitWrongOption;
-  }
 }
 
 }  // namespace bookstore::process

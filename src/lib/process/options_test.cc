@@ -6,6 +6,9 @@
 
 #include <fstream>
 
+#include "configuration/option_types.h"
+#include "process/command_line.h"
+
 namespace bookstore::process {
 namespace {
 
@@ -15,18 +18,9 @@ using ::testing::HasSubstr;
 // Declares one option of each kind.
 class OptionsTest : public ::testing::Test {
  protected:
-  OptionsTest() {
-    options_.text("database", &database_, "PostgreSQL URL", /*required=*/false);
-    options_.integer("threads", &threads_, "Pool size", 1, 64);
-    options_.flag("loud", &verbose_, "Verbose output");
-    options_.address("listen", &listen_, "Where to serve", false);
-    options_.addresses("executor", &executors_, "Members", false);
-    options_.duration("drain", &drain_ms_, "Grace", 0, 60'000);
-    options_.choice("log-level", &level_, "Level", {"debug", "info"});
-  }
   std::optional<int> parse(std::vector<const char*> arguments) {
     arguments.insert(arguments.begin(), "fraud");
-    return options_.parse(static_cast<int>(arguments.size()), arguments.data());
+    return parse_command_line(program_, static_cast<int>(arguments.size()), arguments.data());
   }
   std::string parse_error(std::vector<const char*> arguments) {
     ::testing::internal::CaptureStderr();
@@ -34,26 +28,38 @@ class OptionsTest : public ::testing::Test {
     return ::testing::internal::GetCapturedStderr();
   }
 
-  Options options_{"fraud", "Scores orders."};
-  std::string database_ = "default", listen_ = "127.0.0.1:7102", level_ = "info";
-  int64_t threads_ = 4;
-  bool verbose_ = false;
-  std::vector<std::string> executors_;
-  base::DurationMs drain_ms_ = 10'000;
+  Program program_{.name = "fraud",
+                   .description = "Scores orders.",
+                   .options = Options({
+                       {.name = "database",
+                        .type = configuration::text("URL"),
+                        .default_value = "default",
+                        .secret = true},
+                       {"threads", configuration::integer(1, 64), "4"},
+                       {"loud", configuration::kFlag, "false"},
+                       {"listen", configuration::kAddress, "127.0.0.1:7102"},
+                       {"executor", configuration::kPeers},
+                       {"drain", configuration::duration(0, 60'000), "10s"},
+                       {"log-level", configuration::choice("debug|info"), "info"},
+                   })};
+  Options& options_ = program_.options;
 };
 
-TEST_F(OptionsTest, CheckOptionsValidatesWithoutRequiredOptionsAndExits) {
-  std::string key_file;
-  options_.text("key-file", &key_file, "Key", /*required=*/true);
-  EXPECT_EQ(parse({"--check-options", "--threads=8"}), 0);
-  EXPECT_THAT(parse_error({"--check-options", "--threads=0"}), HasSubstr("--threads"));
-  EXPECT_THAT(parse_error({"--check-options", "--treads=8"}), HasSubstr("--treads"));
+TEST_F(OptionsTest, EmptyTextSelectsTheDefault) {
+  ASSERT_EQ(parse({"--database", ""}), std::nullopt);
+  EXPECT_FALSE(options_.is_set("database"));
+}
+
+TEST_F(OptionsTest, FlagTakesAnExplicitValue) {
+  ASSERT_EQ(parse({"--loud=false"}), std::nullopt);
+  EXPECT_FALSE(options_.flag("loud"));
+  EXPECT_THAT(parse_error({"--loud=perhaps"}), HasSubstr("--loud"));
 }
 
 TEST_F(OptionsTest, KeepsDefaultsWithoutArguments) {
   EXPECT_EQ(parse({}), std::nullopt);
-  EXPECT_EQ(database_, "default");
-  EXPECT_EQ(drain_ms_, 10'000);
+  EXPECT_EQ(options_.text("database"), "default");
+  EXPECT_EQ(options_.duration_ms("drain"), 10'000);
 }
 
 TEST_F(OptionsTest, SummaryOmitsSecretsAndDefaults) {
@@ -63,22 +69,21 @@ TEST_F(OptionsTest, SummaryOmitsSecretsAndDefaults) {
   EXPECT_EQ(options_.summary(), "--database … --threads=8 --loud=true");
 }
 
-TEST_F(OptionsTest, SummaryOmitsAMisplacedStripeKey) {
-  ASSERT_EQ(parse({"--database", "sk_live_123"}), std::nullopt);
-  EXPECT_EQ(options_.summary(), "--database …");
+TEST_F(OptionsTest, MisplacedStripeKeyIsRejectedAndNotPrinted) {
+  EXPECT_THAT(parse_error({"--database", "sk_live_123"}), ::testing::Not(HasSubstr("123")));
 }
 
 TEST_F(OptionsTest, ParsesEveryOptionType) {
   EXPECT_EQ(parse({"--database", "postgresql:///x", "--threads=8", "--loud", "--listen", "[::1]:0",
                    "--executor", "a:1,b:2", "--drain", "2s", "--log-level", "debug"}),
             std::nullopt);
-  EXPECT_EQ(database_, "postgresql:///x");
-  EXPECT_EQ(threads_, 8);
-  EXPECT_TRUE(verbose_);
-  EXPECT_EQ(listen_, "[::1]:0");
-  EXPECT_THAT(executors_, ElementsAre("a:1", "b:2"));
-  EXPECT_EQ(drain_ms_, 2'000);
-  EXPECT_EQ(level_, "debug");
+  EXPECT_EQ(options_.text("database"), "postgresql:///x");
+  EXPECT_EQ(options_.integer("threads"), 8);
+  EXPECT_TRUE(options_.flag("loud"));
+  EXPECT_EQ(options_.text("listen"), "[::1]:0");
+  EXPECT_THAT(options_.list("executor"), ElementsAre("a:1", "b:2"));
+  EXPECT_EQ(options_.duration_ms("drain"), 2'000);
+  EXPECT_EQ(options_.text("log-level"), "debug");
 }
 
 TEST_F(OptionsTest, InvalidValueErrorNamesTheOption) {
@@ -86,7 +91,7 @@ TEST_F(OptionsTest, InvalidValueErrorNamesTheOption) {
   EXPECT_THAT(parse_error({"--threads", "65"}), HasSubstr("--threads"));
   EXPECT_THAT(parse_error({"--executor", "a:1,b"}), HasSubstr("'b' is not HOST:PORT"));
   EXPECT_THAT(parse_error({"--drain", "2 days"}), HasSubstr("is not a duration"));
-  EXPECT_THAT(parse_error({"--drain", "2m"}), HasSubstr("is not between 0ms and 60000ms"));
+  EXPECT_THAT(parse_error({"--drain", "2m"}), HasSubstr("from 0s to 60s"));
   EXPECT_THAT(parse_error({"--log-level", "shout"}), HasSubstr("--log-level"));
   EXPECT_THAT(parse_error({"--unknown"}), HasSubstr("--unknown"));
 }
@@ -99,23 +104,19 @@ TEST_F(OptionsTest, FlagOverridesFileAndFileOverridesEnvironment) {
   EXPECT_EQ(parse({"--config", file.c_str(), "--threads", "3"}), std::nullopt);
   unsetenv("BOOKSTORE_DATABASE");
   unsetenv("BOOKSTORE_LOUD");
-  EXPECT_EQ(database_, "from-file");
-  EXPECT_EQ(threads_, 3);
-  EXPECT_TRUE(verbose_);
+  EXPECT_EQ(options_.text("database"), "from-file");
+  EXPECT_EQ(options_.integer("threads"), 3);
+  EXPECT_TRUE(options_.flag("loud"));
 }
 
-TEST(ConfigVariable, SelectsFileWhichMustExist) {
+TEST_F(OptionsTest, ConfigVariableSelectsFileWhichMustExist) {
   const std::string file = ::testing::TempDir() + "/options_test_variable.toml";
   std::ofstream(file) << "threads = 7\n";
   setenv("BOOKSTORE_CONFIG", file.c_str(), 1);
-  Options options("fraud", ""), without_file("fraud", "");
-  int64_t threads = 4;
-  options.integer("threads", &threads, "", 1, 64);
-  const char* arguments[] = {"fraud"};
-  EXPECT_EQ(options.parse(1, arguments), std::nullopt);
-  EXPECT_EQ(threads, 7);
+  EXPECT_EQ(parse({}), std::nullopt);
+  EXPECT_EQ(options_.integer("threads"), 7);
   std::remove(file.c_str());
-  EXPECT_EQ(without_file.parse(1, arguments), 2);
+  EXPECT_EQ(parse({}), 2);
   unsetenv("BOOKSTORE_CONFIG");
 }
 
@@ -129,14 +130,10 @@ TEST_F(OptionsTest, RejectsMissingConfigFile) {
   EXPECT_THAT(parse_error({"--config", "/nonexistent/x.toml"}), HasSubstr("/nonexistent/x.toml"));
 }
 
-TEST(RequiredOption, ReportsErrorWhenMissing) {
-  Options options("fraud", "");
-  std::string database;
-  options.text("database", &database, "", /*required=*/true);
-  const char* arguments[] = {"fraud"};
-  ::testing::internal::CaptureStderr();
-  EXPECT_EQ(options.parse(1, arguments), 2);
-  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "fraud: --database is required\n");
+TEST_F(OptionsTest, RequiredOptionMustBeGivenAndNotEmpty) {
+  options_.declaration("database").required = true;
+  EXPECT_EQ(parse_error({}), "fraud: --database is required\n");
+  EXPECT_EQ(parse_error({"--database", ""}), "fraud: --database: the value is empty\n");
 }
 
 TEST(Duration, ParsesUnitsAndRejectsMalformedInput) {

@@ -28,16 +28,9 @@ void save_copy(const resilience::FailurePolicy& policy, const std::string& copy)
 
 }  // namespace
 
-void PolicyOptions::declare(Options& options) {
-  options.text("failure-policy", &file_,
-               "Failure policy file (see data/failure_policy.json); reloaded when it changes",
-               /*required=*/false);
-  options.text("failure-policy-copy", &copy_,
-               "Copy of the last valid policy; used at startup if --failure-policy is invalid",
-               /*required=*/false);
-}
-
-absl::Status PolicyOptions::apply() {
+absl::Status PolicyOptions::apply(const Options& options) {
+  file_ = options.text("failure-policy");
+  copy_ = options.text("failure-policy-copy");
   auto& active_policy = resilience::ActivePolicy::of_process();
   if (file_.empty()) {
     active_policy.use(resilience::built_in_failure_policy());

@@ -18,10 +18,9 @@ namespace bookstore::process {
 // changes. Not thread-safe.
 class PolicyOptions {
  public:
-  void declare(Options& options);
-  // Activates the policy. Call after Options::parse(). If the file is invalid, falls back to the
+  // Activates the policy. If the file is invalid, falls back to the
   // last valid copy (--failure-policy-copy); returns the file's error if there is none.
-  absl::Status apply();
+  absl::Status apply(const Options& options);
   // Reports an invalid policy file as a readiness warning and a gauge, so that operators can fix it
   // before it makes the next `./bookstore up` fail. Also exports the number of circuit breakers
   // whose mode an operator has overridden.

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "base/status.h"
+#include "configuration/option_table.h"
 #include "json/json.h"
 #include "resilience/policy_file.h"
 #include "tests/fakes/telemetry/captured_log.h"
@@ -39,13 +40,9 @@ class PolicyOptionsTest : public ::testing::Test {
   }
   // Simulates a process start with the policy file. Returns the error message, or "" on success.
   std::string start() {
-    Options options("orchestrator", "Serves.");
-    policy_.emplace().declare(options);
-    const std::string value = "--failure-policy=" + file_.string();
-    const std::string copy = "--failure-policy-copy=" + (folder_ / "copy.json").string();
-    const char* const arguments[] = {"orchestrator", value.c_str(), copy.c_str()};
-    EXPECT_EQ(options.parse(3, arguments), std::nullopt);
-    return base::str(policy_->apply().message());
+    Options options = configuration::options_of(configuration::kOrchestrator);
+    options.set("failure-policy", file_).set("failure-policy-copy", folder_ / "copy.json");
+    return base::str(policy_.emplace().apply(options).message());
   }
   bool eventually(const std::function<bool()>& condition) const {
     const auto deadline = base::Deadline::after(clock_, 20'000);

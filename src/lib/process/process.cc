@@ -18,8 +18,8 @@
 #include "http/router.h"
 #include "http/server.h"
 #include "otlp/exporter.h"
+#include "process/command_line.h"
 #include "process/health_routes.h"
-#include "process/options.h"
 #include "process/policy_options.h"
 #include "process/service_manager.h"
 #include "process/transport_options.h"
@@ -40,7 +40,6 @@ namespace bookstore::process {
 namespace {
 
 constexpr base::DurationMs kDrainMs = 10'000;
-constexpr base::DurationMs kShutdownDelayMaxMs = 600'000;
 constexpr base::Backoff kStartupBackoff{.initial_ms = 50, .max_ms = 1'000};
 constexpr int kMetricsPortOffset = 1'000;
 constexpr int kExitFailed = 1;
@@ -114,12 +113,8 @@ std::string default_metrics_listen(const std::string& listen, bool public_http) 
 
 class Process::Impl {
  public:
-  Impl(Config config_in, int argc_in, const char* const* argv_in)
-      : config(std::move(config_in)),
-        argc(argc_in),
-        argv(argv_in),
-        options(config.name, config.description),
-        listen(config.listen) {}
+  Impl(Program program_in, int argc_in, const char* const* argv_in)
+      : program(std::move(program_in)), argc(argc_in), argv(argv_in) {}
 
   // Its checks and metrics refer to objects of main(), which are destroyed before the Process.
   void stop_listener() {
@@ -130,16 +125,9 @@ class Process::Impl {
     return stop_reason;
   }
 
-  const Config config;
+  Program program;
   const int argc;
   const char* const* const argv;
-  Options options;
-  std::string listen;
-  std::string metrics_listen;
-  bool reuse_port = false;
-  std::string log_level = "info";
-  base::DurationMs shutdown_delay_ms = 0;
-  std::vector<std::function<absl::Status()>> after_parse;
   TransportOptions transport;
   PolicyOptions policy;
 
@@ -155,8 +143,8 @@ class Process::Impl {
   std::string stop_reason;
 };
 
-Process::Process(Config config, int argc, const char* const* argv)
-    : impl_(std::make_unique<Impl>(std::move(config), argc, argv)) {
+Process::Process(Program program, int argc, const char* const* argv)
+    : impl_(std::make_unique<Impl>(std::move(program), argc, argv)) {
   const sigset_t signals = stop_signals();
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   signal(SIGPIPE, SIG_IGN);
@@ -164,87 +152,40 @@ Process::Process(Config config, int argc, const char* const* argv)
          SIG_IGN);  // It usually requests a reload, but files are reloaded when they change.
   raise_open_file_limit();
   impl_->readiness.set("process", "starting");
-  Options& options = impl_->options;
-  options.address("listen", &impl_->listen, "Listen address (port 0 selects a free port)",
-                  /*required=*/false);
-  options.address("metrics-listen", &impl_->metrics_listen,
-                  "Address of /metrics, /healthz and /readyz (default: port of --listen + 1000)",
-                  /*required=*/false);
-  options.flag("reuse-port", &impl_->reuse_port,
-               "Bind HTTP ports with SO_REUSEPORT, as required for ports that `up` has reserved");
-  options.duration("shutdown-delay", &impl_->shutdown_delay_ms,
-                   "Time to keep serving after SIGTERM while /readyz/local fails", 0,
-                   kShutdownDelayMaxMs);
-  options.choice("log-level", &impl_->log_level, "Minimum level of log lines on stderr",
-                 {"debug", "info", "warning", "error"});
-  impl_->transport.declare(options);
-  impl_->policy.declare(options);
 }
 
 Process::~Process() = default;
-
-void Process::option(const std::string& name, std::string* value, const std::string& help,
-                     Required required) {
-  impl_->options.text(name, value, help, required == Required::kYes);
-}
-void Process::option(const std::string& name, int64_t* value, const std::string& help, int64_t min,
-                     int64_t max) {
-  impl_->options.integer(name, value, help, min, max);
-}
-void Process::flag(const std::string& name, bool* value, const std::string& help) {
-  impl_->options.flag(name, value, help);
-}
-void Process::address(const std::string& name, std::string* value, const std::string& help,
-                      Required required) {
-  impl_->options.address(name, value, help, required == Required::kYes);
-}
-void Process::addresses(const std::string& name, std::vector<std::string>* value,
-                        const std::string& help, Required required) {
-  impl_->options.addresses(name, value, help, required == Required::kYes);
-}
-void Process::duration(const std::string& name, base::DurationMs* value_ms, const std::string& help,
-                       base::DurationMs min_ms, base::DurationMs max_ms) {
-  impl_->options.duration(name, value_ms, help, min_ms, max_ms);
-}
-void Process::choice(const std::string& name, std::string* value, const std::string& help,
-                     const std::vector<std::string>& choices) {
-  impl_->options.choice(name, value, help, choices);
-}
-void Process::after_parse(std::function<absl::Status()> step) {
-  impl_->after_parse.push_back(std::move(step));
-}
 
 std::optional<int> Process::parse() {
   // Disables core dumps. Several services hold card numbers briefly, and gRPC's buffers for longer;
   // they must not reach an unprotected file (docs/adr/0022).
   prctl(PR_SET_DUMPABLE, 0);
-  if (const auto exit_code = impl_->options.parse(impl_->argc, impl_->argv)) return exit_code;
-  telemetry::init_log(impl_->config.name, *telemetry::parse_level(impl_->log_level));
+  if (const auto exit_code = parse_command_line(impl_->program, impl_->argc, impl_->argv))
+    return exit_code;
+  telemetry::init_log(impl_->program.name, *telemetry::parse_level(options().text("log-level")));
   telemetry::log(telemetry::Level::kInfo, "started",
-                 {{"version", version()}, {"options", impl_->options.summary()}});
-  for (const auto& step : impl_->after_parse)
-    if (const absl::Status status = step(); !status.ok()) return fail(status);
-  std::vector<Options::Address> addresses = impl_->options.peer_addresses();
-  // The gRPC transport rules do not apply to an HTTP address.
-  if (!impl_->config.public_http) addresses.push_back({"listen", impl_->listen});
-  if (const auto status = impl_->transport.apply(addresses, impl_->clock); !status.ok())
+                 {{"version", version()}, {"options", options().summary()}});
+  for (const std::string& name : impl_->program.unknown_variables)
+    telemetry::log(telemetry::Level::kWarning, "variable_unknown", {{"name", name}});
+  if (const auto status = impl_->transport.apply(impl_->program, impl_->clock); !status.ok())
     return fail(status);
   impl_->transport.add_monitoring(impl_->readiness, metrics(), impl_->clock);
   monitor_descriptors(impl_->readiness);
-  export_build_info(metrics(), impl_->config.name);
-  if (const auto status = impl_->policy.apply(); !status.ok()) return fail(status);
+  export_build_info(metrics(), impl_->program.name);
+  if (const auto status = impl_->policy.apply(options()); !status.ok()) return fail(status);
   PolicyOptions::add_monitoring(impl_->readiness, metrics());
-  auto exporter = otlp::start_exporter(impl_->config.name, version(), listen(), clock(), metrics());
+  auto exporter =
+      otlp::start_exporter(impl_->program.name, version(), listen(), clock(), metrics());
   if (!exporter.ok()) return fail(exporter.status());
   impl_->span_exporter = *std::move(exporter);
   return std::nullopt;
 }
 
-const std::string& Process::listen() const {
-  return impl_->listen;
+const Options& Process::options() const {
+  return impl_->program.options;
 }
-bool Process::reuse_port() const {
-  return impl_->reuse_port;
+std::string Process::listen() const {
+  return options().text("listen");
 }
 base::Clock& Process::clock() {
   return impl_->clock;
@@ -262,17 +203,19 @@ Readiness& Process::readiness() {
 void Process::set_ready(bool ready, std::string reason) {
   if (reason.empty()) reason = "not ready";
   impl_->readiness.set("process", ready ? "" : reason);
-  notify_status(ready ? "serving on " + impl_->listen : reason);
+  notify_status(ready ? "serving on " + listen() : reason);
   if (ready) notify_service_manager("READY=1");
 }
 
 absl::Status Process::start() {
-  if (impl_->metrics_listen.empty())
-    impl_->metrics_listen = default_metrics_listen(impl_->listen, impl_->config.public_http);
+  std::string metrics_listen = options().text("metrics-listen");
+  if (metrics_listen.empty())
+    metrics_listen = default_metrics_listen(listen(), impl_->program.public_http);
   add_health_routes(impl_->router, impl_->readiness, impl_->metrics);
   impl_->server = std::make_unique<http::Server>(
-      http::Server::Config{
-          .listen = impl_->metrics_listen, .reuse_port = impl_->reuse_port, .max_connections = 64},
+      http::Server::Config{.listen = metrics_listen,
+                           .reuse_port = options().flag("reuse-port"),
+                           .max_connections = 64},
       impl_->router, impl_->clock, impl_->random);
   const auto port = impl_->server->start();
   if (!port.ok()) return port.status();
@@ -302,7 +245,8 @@ bool Process::wait_until(std::string check_name, std::function<absl::Status()> a
 
 int Process::fail(const absl::Status& status) {
   impl_->stop_listener();
-  std::fprintf(stderr, "%s: %s\n", impl_->config.name.c_str(), base::str(status.message()).c_str());
+  std::fprintf(stderr, "%s: %s\n", impl_->program.name.c_str(),
+               base::str(status.message()).c_str());
   return kExitFailed;
 }
 
@@ -323,8 +267,8 @@ int Process::run_until_stopped(std::function<void(base::Deadline)> drain,
   set_ready(false, "stopping");
   notify_service_manager("STOPPING=1");
   if (stopping) stopping();
-  if (reason.empty() && impl_->shutdown_delay_ms > 0)
-    wait_for_stop(clock(), base::Deadline::after(clock(), impl_->shutdown_delay_ms));
+  if (reason.empty() && options().duration_ms("shutdown-delay") > 0)
+    wait_for_stop(clock(), base::Deadline::after(clock(), options().duration_ms("shutdown-delay")));
   // Restores the default action, so that another signal terminates the process immediately.
   const sigset_t signals = stop_signals();
   pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);

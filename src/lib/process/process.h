@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "base/random.h"
+#include "process/options.h"
 #include "process/readiness.h"
 #include "telemetry/metrics.h"
 
@@ -19,12 +20,9 @@ namespace bookstore::process {
 // Common runtime of every service in apps/: options, logging, signals, the metrics listener and
 // graceful shutdown. Typical use:
 //
-//   Process process({.name = "fraud_detection", .description = "Scores orders.",
-//                    .listen = "127.0.0.1:7102"}, argc, argv);
-//   std::string database;
-//   declare_database(process, &database);
+//   Process process(program, argc, argv);
 //   if (const auto exit_code = process.parse()) return *exit_code;
-//   … construct the service …
+//   … construct the service from process.options() …
 //   if (const auto status = process.start(); !status.ok()) return process.fail(status);
 //   const auto port = server.start();
 //   if (!port.ok()) return process.fail(port.status());
@@ -38,45 +36,13 @@ namespace bookstore::process {
 // Use it from the main thread only. set_ready(), stop(), readiness() and metrics() are thread-safe.
 class Process {
  public:
-  struct Config {
-    std::string name;         // name of the binary, in snake_case
-    std::string description;  // one-line description for --help
-    std::string listen;       // default of --listen
-    // True if --listen serves public HTTP and not gRPC. /metrics, /healthz and /readyz are served
-    // on --metrics-listen. Its default is the port of --listen + 1000 (any free port if that port
-    // is 0), on loopback if this is true, and otherwise on the host of --listen.
-    bool public_http = false;
-  };
   // Blocks SIGTERM and SIGINT in this thread and all threads that it starts, ignores SIGPIPE and
-  // SIGHUP, and raises the open-file limit to the hard limit.
-  Process(Config config, int argc, const char* const* argv);
+  // SIGHUP, and raises the open-file limit to the hard limit. `program` must declare the options
+  // that this class, TransportOptions and PolicyOptions read.
+  Process(Program program, int argc, const char* const* argv);
   ~Process();
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
-
-  // The following functions declare options and must be called before parse(). The initial `*value`
-  // is the default, and bounds are inclusive. With `Required::kYes`, parse() fails if the option is
-  // missing.
-  enum class Required { kNo, kYes };
-  void option(const std::string& name, std::string* value, const std::string& help,
-              Required required = Required::kNo);
-  void option(const std::string& name, int64_t* value, const std::string& help, int64_t min,
-              int64_t max);
-  void flag(const std::string& name, bool* value, const std::string& help);
-  // Accepts HOST:PORT.
-  void address(const std::string& name, std::string* value, const std::string& help,
-               Required required = Required::kNo);
-  // Accepts HOST:PORT[,HOST:PORT…].
-  void addresses(const std::string& name, std::vector<std::string>* value, const std::string& help,
-                 Required required = Required::kNo);
-  // Accepts "250ms", "2s", "1m" or a bare number of milliseconds.
-  void duration(const std::string& name, base::DurationMs* value_ms, const std::string& help,
-                base::DurationMs min_ms, base::DurationMs max_ms);
-  // Accepts one of `choices`.
-  void choice(const std::string& name, std::string* value, const std::string& help,
-              const std::vector<std::string>& choices);
-  // Makes parse() call `step` once the options have their values, and fail if it returns an error.
-  void after_parse(std::function<absl::Status()> step);
 
   // Parses the options, disables core dumps and initialises logging, the gRPC transport (TLS or
   // plaintext) and the failure policy (deadlines, retries and circuit breakers of outgoing calls).
@@ -85,8 +51,8 @@ class Process {
   // printed to stderr.
   std::optional<int> parse();
 
-  const std::string& listen() const;  // value of --listen; valid after parse()
-  bool reuse_port() const;            // value of --reuse-port
+  const Options& options() const;  // has the values after parse()
+  std::string listen() const;      // value of --listen
   base::Clock& clock();
   base::Random& random();
   telemetry::Registry& metrics();

@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "base/status.h"
+#include "configuration/option_table.h"
 #include "http/client.h"
 #include "process/version.h"
 #include "telemetry/process_metrics.h"
@@ -43,10 +44,9 @@ class LoggedPort {
 };
 
 std::unique_ptr<Process> make_process() {
-  static const char* const arguments[] = {"fraud", "--listen", "127.0.0.1:0"};
-  auto process = std::make_unique<Process>(
-      Process::Config{.name = "fraud", .description = "Scores.", .listen = "127.0.0.1:7102"}, 3,
-      arguments);
+  static const char* const arguments[] = {"transaction_verification", "--listen", "127.0.0.1:0"};
+  auto process = std::make_unique<Process>(configuration::program_of(configuration::kVerification),
+                                           3, arguments);
   EXPECT_EQ(process->parse(), std::nullopt);
   return process;
 }
@@ -143,6 +143,15 @@ TEST(Process, LogsVersionAtStartAndFlushesLogAfterDrain) {
   EXPECT_THAT(log.lines_of("cut"), ElementsAre("cut", "cut suppressed=1"))
       << "throttled lines must be flushed at exit";
   EXPECT_THAT(log.lines_of("drained"), ElementsAre(MatchesRegex("drained ms=[0-9]+")));
+}
+
+TEST(Process, LogsUnknownVariableWithoutItsValue) {
+  const telemetry::CapturedLog log;
+  setenv("BOOKSTORE_DATABSE", "hunter2", 1);
+  const auto process = make_process();
+  unsetenv("BOOKSTORE_DATABSE");
+  EXPECT_THAT(log.lines_of("variable_unknown"),
+              ::testing::Contains("variable_unknown name=BOOKSTORE_DATABSE"));
 }
 
 TEST(Process, SignalDrainsAndExitsWithZero) {
@@ -257,7 +266,8 @@ TEST(Process, FailPrintsOneLineAndReturnsOne) {
   const auto process = make_process();
   ::testing::internal::CaptureStderr();
   EXPECT_EQ(process->fail(absl::AlreadyExistsError("the address x is already in use")), 1);
-  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "fraud: the address x is already in use\n");
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(),
+            "transaction_verification: the address x is already in use\n");
 }
 
 }  // namespace

@@ -15,47 +15,43 @@ namespace {
 
 constexpr base::DurationMs kRenewBeforeMs = 14 * 86'400'000LL;
 
-}  // namespace
-
-void TransportOptions::declare(Options& options) {
-  options.text("tls-ca", &authorities_, "Trusted CA certificates (PEM)",
-               /*required=*/false);
-  options.text("tls-certificate", &certificate_,
-               "Certificate of this process (PEM); enables and requires mutual TLS",
-               /*required=*/false);
-  options.text("tls-key", &key_, "Private key (default: read from --tls-certificate)",
-               /*required=*/false);
-  options.flag(
-      "plaintext", &plaintext_,
-      "Allow unencrypted, unauthenticated traffic between hosts, including card data (insecure)");
-  options.text(
-      "sockets", &sockets_,
-      "Folder of Unix sockets that replace the gRPC addresses 127.0.0.1:PORT when TLS is off",
-      /*required=*/false);
+// Checks the gRPC listen address and the peers. The rules do not apply to an HTTP address.
+absl::Status check_addresses(const Program& program, const rpc::Transport& transport) {
+  for (const Option& option : program.options.declarations()) {
+    const bool is_grpc = option.type.kind == OptionType::Kind::kPeers ||
+                         (option.name == "listen" && !program.public_http);
+    if (!is_grpc) continue;
+    for (const std::string& address : program.options.list(option.name))
+      BOOKSTORE_RETURN_IF_ERROR(base::annotate(transport.allows(address), "--" + option.name));
+  }
+  return absl::OkStatus();
 }
 
-absl::Status TransportOptions::apply(const std::vector<Options::Address>& addresses,
-                                     const base::Clock& clock) {
+}  // namespace
+
+absl::Status TransportOptions::apply(const Program& program, const base::Clock& clock) {
+  authorities_ = program.options.text("tls-ca");
+  certificate_ = program.options.text("tls-certificate");
+  key_ = program.options.text("tls-key");
+  const std::string sockets = program.options.text("sockets");
+  const bool plaintext = program.options.flag("plaintext");
   const bool files = encrypted() || !authorities_.empty() || !key_.empty();
-  if (files && plaintext_) {
+  if (files && plaintext) {
     return absl::InvalidArgumentError("--plaintext and --tls-certificate are mutually exclusive");
   }
   if (files) return use_files(clock);
   using rpc::Transport;
   const auto transport = std::make_shared<const Transport>(
-      plaintext_ ? Transport::Plaintext::kEverywhere : Transport::Plaintext::kOnThisMachine,
-      sockets_);
-  for (const Options::Address& address : addresses) {
-    if (const absl::Status allowed = transport->allows(address.value); !allowed.ok())
-      return base::annotate(allowed, "--" + address.option);
-  }
+      plaintext ? Transport::Plaintext::kEverywhere : Transport::Plaintext::kOnThisMachine,
+      sockets);
+  BOOKSTORE_RETURN_IF_ERROR(check_addresses(program, *transport));
   Transport::use(transport);
-  if (plaintext_) {
+  if (plaintext) {
     telemetry::log(
         telemetry::Level::kWarning, "plaintext_enabled",
         {{"reason",
           "--plaintext: any client with network access can read card data and submit orders"}});
-  } else if (sockets_.empty()) {
+  } else if (sockets.empty()) {
     telemetry::log(telemetry::Level::kWarning, "loopback_unprotected",
                    {{"reason",
                      "without --sockets or --tls-certificate, every local user can call or "

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
@@ -17,12 +16,10 @@ namespace bookstore::process {
 // from them. Not thread-safe.
 class TransportOptions {
  public:
-  void declare(Options& options);
-  // Installs the transport. Call after Options::parse() and before creating any server or client.
-  // `addresses` are the gRPC listen address and the peers. Returns an error if the options
-  // conflict, if the TLS files are invalid or the certificate names no service, or if traffic would
-  // leave this host unencrypted without --plaintext.
-  absl::Status apply(const std::vector<Options::Address>& addresses, const base::Clock& clock);
+  // Installs the transport. Call after parsing and before creating any server or client. Returns an
+  // error if the options conflict, if the TLS files are invalid or the certificate names no
+  // service, or if traffic would leave this host unencrypted without --plaintext.
+  absl::Status apply(const Program& program, const base::Clock& clock);
 
   // With mutual TLS, adds the optional readiness check "certificate" and the expiry metric, which
   // read the files each time. This object and `clock` must outlive their last use.
@@ -42,8 +39,6 @@ class TransportOptions {
   absl::Status use_files(const base::Clock& clock);
 
   std::string authorities_, certificate_, key_;
-  std::string sockets_;
-  bool plaintext_ = false;
 };
 
 }  // namespace bookstore::process

@@ -9,8 +9,10 @@
 #include <optional>
 
 #include "base/status.h"
+#include "configuration/option_table.h"
 #include "contracts/callers.h"
 #include "crypto/certificate.h"
+#include "process/command_line.h"
 #include "rpc/transport.h"
 #include "tests/fakes/telemetry/captured_log.h"
 
@@ -34,16 +36,13 @@ class TransportOptionsTest : public ::testing::Test {
 
   // Simulates a process start with these options. Returns the error message, or "" on success.
   std::string start(std::vector<const char*> arguments, const std::string& listen) {
-    Options options("order_executor", "Executes orders.");
-    std::vector<std::string> payment;
-    options.addresses("payment", &payment, "Payment", /*required=*/false);
-    TransportOptions& transport = transport_.emplace();
-    transport.declare(options);
-    arguments.insert(arguments.begin(), "order_executor");
-    EXPECT_EQ(options.parse(static_cast<int>(arguments.size()), arguments.data()), std::nullopt);
-    std::vector<Options::Address> addresses = options.peer_addresses();
-    addresses.push_back({"listen", listen});
-    return base::str(transport.apply(addresses, clock_).message());
+    Program program = configuration::program_of(configuration::kExecutor);
+    for (const char* name : {"data", "inventory", "payment"})
+      program.options.declaration(name).required = false;
+    arguments.insert(arguments.begin(), {"order_executor", "--listen", listen.c_str()});
+    EXPECT_EQ(parse_command_line(program, static_cast<int>(arguments.size()), arguments.data()),
+              std::nullopt);
+    return base::str(transport_.emplace().apply(program, clock_).message());
   }
   std::string write(const std::string& name, const std::string& text) const {
     const auto path = folder_ / name;

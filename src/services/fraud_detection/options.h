@@ -1,38 +1,21 @@
 #pragma once
 
-#include <cstdint>
 #include <filesystem>
-#include <string>
 #include <vector>
 
 #include "fraud_detection/counters.h"
 #include "fraud_detection/history.h"
 #include "fraud_detection/state/assessment_writer.h"
-#include "process/process.h"
+#include "process/options.h"
 
 namespace bookstore::fraud_detection {
 
-// Command-line options of the fraud detection service.
-struct Options {
-  std::string database;      // PostgreSQL URL.
-  std::string key_file;      // File of the secret under which shoppers' identifiers are hashed.
-  std::string rules;         // Rules file. If empty, the built-in rules are used.
-  std::string shadow_rules;  // Optional second rules file, which does not affect verdicts.
-  // Comma-separated IP geolocation files. If empty, those of Debian's tor-geoipdb, if installed.
-  std::string ip_countries;
-  // Whether to poll the database for the purchase attempts that other instances have counted.
-  bool shared_counters = false;
-  // Maximum cards, e-mails, addresses, networks and recipients in the velocity counters, per kind.
-  int64_t subjects_max = 50'000;
-  // Maximum purchases kept to deduplicate retries.
-  int64_t intents_max = 200'000;
+// Returns --ip-countries, or else the files of Debian's tor-geoipdb that are installed.
+std::vector<std::filesystem::path> ip_country_files(const process::Options& options);
 
-  // Registers the options with `process`, which fills in the fields when it parses the arguments.
-  void declare(process::Process& process);
-  std::vector<std::filesystem::path> ip_country_files() const;
-  Counters::Config counters() const;
-  History::Config history() const;
-  AssessmentWriter::Config assessments() const;
-};
+// Each of these derives the configuration of one part from the service's options.
+Counters::Config counters_config(const process::Options& options);
+History::Config history_config(const process::Options& options);
+AssessmentWriter::Config assessments_config(const process::Options& options);
 
 }  // namespace bookstore::fraud_detection

@@ -47,7 +47,7 @@ bookstore_library(NAME orchestrator LAYER 7
        admin_api/fulfilment/fulfilment_request.cc admin_api/fulfilment/fulfilment_routes.cc admin_api/fulfilment/refund_worker.cc
        admin_api/outbox/change_feed_route.cc admin_api/outbox/endpoint_routes.cc admin_api/outbox/mail_composer.cc admin_api/outbox/mail_options.cc admin_api/outbox/message_routes.cc
        admin_api/sandbox_route.cc
-  DEPS base catalogue catalogue_core catalogue_files catalogue_tables causality checkout checkout_core cluster_record contracts covers crypto
+  DEPS base catalogue catalogue_core catalogue_files catalogue_tables causality checkout checkout_core cluster_record configuration contracts covers crypto
        executor_client failure_policy_file forced_breakers fraud_detection_core http json learning markup operators operators_core orders orders_core postgres process resilience rpc shop_settings stripe_event telemetry transaction_verification_core shop_core vouchers documents documents_core fulfilment fulfilment_core outbox outbox_core
   EXTERNAL absl threads)
 

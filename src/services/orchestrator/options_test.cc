@@ -2,35 +2,36 @@
 
 #include <gtest/gtest.h>
 
+#include "configuration/option_table.h"
 #include "tests/fakes/orchestrator/platform.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
+process::Options default_options() {
+  return configuration::options_of(configuration::kOrchestrator);
+}
+
 TEST(Options, DefaultLeaseMatchesRunnerDefault) {
-  Options options;
-  ASSERT_TRUE(options.finalize().ok());
+  const Options options = read_options(default_options()).value();
   const checkout::Runner::Config defaults;
   EXPECT_EQ(options.runner.lease_ms, defaults.lease_ms);
 }
 
 TEST(Options, LeaseOutlastsRequestTimeout) {
-  Options options;
-  options.runner.request_ms = 30'000;
-  ASSERT_TRUE(options.finalize().ok());
+  const Options options = read_options(default_options().set("request-time", "30s")).value();
+  EXPECT_EQ(options.runner.request_ms, 30'000);
   EXPECT_GT(options.runner.lease_ms, options.runner.request_ms);
 }
 
 TEST(Options, RejectsStreamBudgetThatLeavesTooFewConnections) {
-  Options options;
-  options.limits.streams = options.limits.connections;
-  EXPECT_EQ(options.finalize().code(), absl::StatusCode::kInvalidArgument);
+  const auto options = read_options(default_options().set("streams", "1024"));
+  EXPECT_EQ(options.status().code(), absl::StatusCode::kInvalidArgument);
 }
 
 TEST(Options, DefaultCorsAllowsNoOtherOrigin) {
-  Options options;
-  ASSERT_TRUE(options.finalize().ok());
-  const http::CorsPolicy rules = options.server_config("localhost:0").cross_origin;
+  const Options options = read_options(default_options()).value();
+  const http::CorsPolicy rules = options.server_config().cross_origin;
   for (const char* pattern : {"/v1/checkout", "/v1/books", "/admin/orders", "/readyz"}) {
     http::Headers headers;
     rules.add_response_headers(headers, "https://lettres.example", pattern);

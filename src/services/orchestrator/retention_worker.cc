@@ -2,18 +2,12 @@
 
 #include <utility>
 
-#include "absl/time/civil_time.h"
 #include "base/status.h"
-#include "process/options.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
-// Longer than any request, lease or Submit (docs/protocol.md S3) that could still refer to an
-// order. It also rejects a number without a unit, which would be read as milliseconds.
-constexpr base::DurationMs kRetentionMinMs = 3'600'000;
-constexpr base::DurationMs kRetentionMaxMs = kRetentionMinMs * 24 * 36'500;
 constexpr base::DurationMs kRetentionBatchTimeoutMs = 5'000;
 constexpr base::DurationMs kRetentionBacklogPauseMs = 50;
 // Deletion cannot be undone, so an operator gets this long to correct the clock.
@@ -64,39 +58,22 @@ std::string describe_clock_problem(const postgres::Row& sample) {
 
 }  // namespace
 
-void RetentionOptions::declare(process::Process& process) {
-  for (Period& period : periods)
-    process.option("retain-" + period.name, &period.text,
-                   period.help + ", or 'never' (default: " + period.default_text +
-                       ", or a longer period that was set before)");
-  process.duration("retention-interval", &interval_ms,
-                   "Interval at which the retention periods are applied", 100, 3'600'000);
-  process.option("retention-confirm-date", &confirmed_date,
-                 "Today's date in UTC (YYYY-MM-DD); resumes retention after a gap of over 7 days");
-}
-
-absl::Status RetentionOptions::finalize() {
-  if (absl::CivilDay day; !confirmed_date.empty() && (!absl::ParseCivilTime(confirmed_date, &day) ||
-                                                      absl::FormatCivilTime(day) != confirmed_date))
-    return absl::InvalidArgumentError("--retention-confirm-date: '" + confirmed_date +
-                                      "' is not valid; use today's date in UTC as YYYY-MM-DD");
-  for (Period& period : periods) {
-    period.period_ms =
-        process::parse_duration(period.text.empty() ? period.default_text : period.text);
-    if (period.text == "never") continue;
-    if (period.period_ms >= kRetentionMinMs && period.period_ms <= kRetentionMaxMs) continue;
-    return absl::InvalidArgumentError("--retain-" + period.name + ": '" + period.text +
-                                      "' is not valid; use a duration from 1h to 36500d, such as "
-                                      "12h or 30d, or 'never'");
+RetentionOptions read_retention_options(const process::Options& values) {
+  RetentionOptions options{.interval_ms = values.duration_ms("retention-interval"),
+                           .confirmed_date = values.text("retention-confirm-date")};
+  for (RetentionOptions::Period& period : options.periods) {
+    const std::string option = "retain-" + period.name;
+    period.is_set = values.is_set(option);
+    if (values.text(option) != "never") period.period_ms = values.duration_ms(option);
   }
-  return absl::OkStatus();
+  return options;
 }
 
 RetentionWorker::RetentionWorker(RetentionOptions options, postgres::Pool& pool)
     : options_(std::move(options)), pool_(pool) {
   // A backup before the first run must contain the periods too. Each run repeats this.
   for (const RetentionOptions::Period& period : options_.periods)
-    if (!period.text.empty() && !period_in_effect(period).ok()) break;
+    if (period.is_set && !period_in_effect(period).ok()) break;
   check_clock();  // Even a short run with a wrong date must be recorded and reported.
   task_.start({.thread_name = "retention", .initial_delay_ms = options_.interval_ms},
               [this](std::stop_token) { return run_once(); });
@@ -125,7 +102,7 @@ absl::StatusOr<std::optional<base::DurationMs>> RetentionWorker::period_in_effec
     const RetentionOptions::Period& period) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto longer,
-      pool_.query(period.text.empty() ? kLongerRetentionPeriod : kStoreRetentionPeriod,
+      pool_.query(period.is_set ? kStoreRetentionPeriod : kLongerRetentionPeriod,
                   {period.name, period.period_ms.value_or(0)},
                   base::Deadline::after(pool_.clock(), kRetentionBatchTimeoutMs)));
   if (longer.empty()) return period.period_ms;

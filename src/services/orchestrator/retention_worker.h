@@ -13,7 +13,7 @@
 #include "checkout/submission/clock_jump_guard.h"
 #include "orders/personal_data.h"
 #include "outbox/retention.h"
-#include "process/process.h"
+#include "process/options.h"
 #include "telemetry/metrics.h"
 
 namespace bookstore::orchestrator {
@@ -22,38 +22,27 @@ namespace bookstore::orchestrator {
 struct RetentionOptions {
   struct Period {
     std::variant<orders::RetentionRule, outbox::RetentionRule> rule;
-    std::string name;  // The option is --retain-NAME.
-    std::string default_text;
-    std::string help;
-    std::string text = {};                           // Empty unless the option is given.
-    std::optional<base::DurationMs> period_ms = {};  // Set by finalize(). Empty disables the rule.
+    std::string name;                                // The option is --retain-NAME.
+    bool is_set = false;                             // False if `period_ms` is the default.
+    std::optional<base::DurationMs> period_ms = {};  // Empty disables the rule.
   };
   static constexpr size_t kRules = 6;
 
   // Rejected orders come first, so that the other rules do not update rows that are due for
   // deletion.
   std::array<Period, kRules> periods = {{
-      {orders::RetentionRule::kRejectedOrders, "rejected-orders", "7d",
-       "Time until an order that was rejected at checkout is deleted"},
-      {orders::RetentionRule::kUnsoldKeys, "unsold-keys", "24h",
-       "Time until the idempotency key of a rejected or failed order is deleted"},
-      {orders::RetentionRule::kHistories, "histories", "30d",
-       "Time until the event history of a finished order is deleted"},
-      {outbox::RetentionRule::kChanges, "changes", "30d",
-       "Time until a change is deleted from the change feed"},
-      {outbox::RetentionRule::kMessages, "messages", "30d",
-       "Time until an e-mail or webhook delivery that is not pending is deleted"},
-      {orders::RetentionRule::kPersonalData, "personal-data", "730d",
-       "Time until a finished order is anonymised"},
+      {orders::RetentionRule::kRejectedOrders, "rejected-orders"},
+      {orders::RetentionRule::kUnsoldKeys, "unsold-keys"},
+      {orders::RetentionRule::kHistories, "histories"},
+      {outbox::RetentionRule::kChanges, "changes"},
+      {outbox::RetentionRule::kMessages, "messages"},
+      {orders::RetentionRule::kPersonalData, "personal-data"},
   }};
-  base::DurationMs interval_ms = 60'000;
+  base::DurationMs interval_ms = base::PeriodicTask::kNever;
   std::string confirmed_date;  // YYYY-MM-DD in UTC, or empty.
-
-  // Registers the options with `process`.
-  void declare(process::Process& process);
-  // Parses the periods. Returns InvalidArgument for an invalid period or date.
-  absl::Status finalize();
 };
+
+RetentionOptions read_retention_options(const process::Options& values);
 
 // Applies the retention periods on a background thread, in small batches. The first run is one
 // interval after construction. Every orchestrator has a worker; the database serialises them.

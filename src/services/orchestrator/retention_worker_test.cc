@@ -3,29 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "configuration/option_table.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
 namespace {
-
-TEST(RetentionOptions, PeriodNeedsAUnitAndAtLeastOneHour) {
-  RetentionOptions options;
-  for (const char* text : {"", "1h", "3650d", "never"}) {
-    options.periods[0].text = text;
-    EXPECT_TRUE(options.finalize().ok()) << text;
-  }
-  for (const char* text : {"0", "30", "59m", "2y", "36501d", "off"}) {
-    options.periods[0].text = text;
-    EXPECT_THAT(base::describe(options.finalize()), testing::HasSubstr("--retain-rejected-orders"));
-  }
-}
-
-TEST(RetentionOptions, ConfirmedDateMustBeACalendarDate) {
-  for (const char* text : {"yes", "2031-02-30", "2031-2-3"}) {
-    RetentionOptions options{.confirmed_date = text};
-    EXPECT_THAT(base::describe(options.finalize()), testing::HasSubstr("YYYY-MM-DD")) << text;
-  }
-}
 
 // A clock that a test can shift, so that the database clock appears to jump or to be wrong.
 class ShiftedClock final : public base::Clock {
@@ -51,9 +33,9 @@ class RetentionWorkerTest : public ApiTest {
     worker_->run_once();
   }
   void start(const std::string& personal_data_period) {
-    options_.periods.back().text = personal_data_period;
-    options_.interval_ms = base::PeriodicTask::kNever;
-    ASSERT_TRUE(options_.finalize().ok());
+    process::Options values = configuration::options_of(configuration::kOrchestrator);
+    if (!personal_data_period.empty()) values.set("retain-personal-data", personal_data_period);
+    options_.periods = read_retention_options(values).periods;
     worker_.reset();
     pool_.emplace(postgres::PoolOptions{TestDatabase::shared().conninfo(), 1}, shifted_clock_);
     worker_.emplace(options_, *pool_);

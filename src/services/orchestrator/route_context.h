@@ -26,6 +26,7 @@
 #include "orders/forced_breakers.h"
 #include "orders/store.h"
 #include "postgres/pool.h"
+#include "process/options.h"
 #include "resilience/adaptive_limit.h"
 #include "resilience/failure_policy.h"
 #include "rpc/client.h"
@@ -91,7 +92,7 @@ struct RouteContext {
   std::shared_ptr<operators::Access> operator_access;
   http::TrustedProxies trusted_proxies;  // Peers whose X-Forwarded-For is trusted.
   std::filesystem::path logs;            // Folder with SERVICE.log and SERVICE.log.1; may be empty.
-  std::string fault_server;              // SECRET@127.0.0.1:PORT; empty disables fault injection.
+  process::Options options;              // The values of all options.
   Site site;
   const shop::ActiveSettings& settings;  // The seller, delivery prices, tax and legal pages.
 };

@@ -39,7 +39,7 @@ bookstore_library(NAME cli LAYER 7
        recovery/reconcile_procedure.cc recovery/reconcile_store.cc
        fraud/admin_commands.cc
        "${CMAKE_CURRENT_BINARY_DIR}/command_summary.cc"
-  DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record contracts crypto embedding embedding_core executor_client failure_policy_file http operators operators_core orders_core platform rpc
+  DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record configuration contracts crypto embedding embedding_core executor_client failure_policy_file http operators operators_core orders_core platform rpc
        fraud_detection_core fraud_detection_evaluation fraud_detection_learning fraud_store learning
        payment_core postgres process reconcile_core shop_core shop_settings suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core documents_core
   EXTERNAL absl cli11 threads)

@@ -332,6 +332,7 @@ int run(int argc, const char* const* argv) {
   add_idle(app);
   add_with_database(app, exit_code);
   for (const char* const name : kCtlCommands) app.add_subcommand(name, command_summary(name));
+  warn_of_unknown_variables();
   add_remote_shop_variables(app, {argv, argv + argc});
   return run_command_line(app, argc, argv, *exit_code);
 }

@@ -1,17 +1,19 @@
 #include "cli/common_options.h"
 
 #include <sysexits.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cmath>
+#include <cstdio>
 #include <cstdlib>
 #include <map>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_replace.h"
 #include "base/status.h"
+#include "configuration/environment.h"
 #include "postgres/connect.h"
+#include "process/options.h"
 
 namespace bookstore::cli {
 namespace {
@@ -32,7 +34,7 @@ void read_variable(CLI::App& command, const std::string& name, CommandLine argum
   CLI::Option* const option = command.get_option_no_throw("--" + name);
   // A parent command and its subcommand may store this option in the same place.
   if (option == nullptr || has_option(arguments, name)) return;
-  option->envname("BOOKSTORE_" + absl::AsciiStrToUpper(absl::StrReplaceAll(name, {{"-", "_"}})));
+  option->envname(process::variable_name(name));
 }
 
 void add_database_password_option(CLI::App& command) {
@@ -98,6 +100,11 @@ CLI::Validator real_range(double min, double max) {
                                                                   : range(text);
           },
           range.get_description()};
+}
+
+void warn_of_unknown_variables() {
+  for (const std::string& name : configuration::unknown_variables(environ))
+    std::fprintf(stderr, "WARNING: the variable %s is unknown and has no effect\n", name.c_str());
 }
 
 int run_command_line(CLI::App& app, int argc, const char* const* argv, const int& exit_code) {

@@ -33,4 +33,7 @@ void add_remote_shop_variables(CLI::App& app, std::span<const char* const> argum
 // for a failed check.
 int run_command_line(CLI::App& app, int argc, const char* const* argv, const int& exit_code);
 
+// Prints the name of each BOOKSTORE_* variable that nothing reads to stderr.
+void warn_of_unknown_variables();
+
 }  // namespace bookstore::cli

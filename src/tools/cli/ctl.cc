@@ -239,6 +239,7 @@ int run_ctl(int argc, const char* const* argv) {
   add_customers(app, ctl);
   add_breakers(app, ctl);
   add_cluster(app, ctl->exit_code);
+  warn_of_unknown_variables();
   add_remote_shop_variables(app, {argv, argv + argc});
   try {
     app.parse(argc, argv);

@@ -32,14 +32,12 @@ struct PlatformOptions {
   std::filesystem::path model;            // embedding model (a sentence-transformers folder)
   bool own_model = false;                 // `model` is user-supplied, not the pinned model
   std::string precision = "fp32";         // of the model's layers: fp32 or int8
-  std::filesystem::path previous_model;   // used until `model` has embedded all books; may be empty
   bool multilingual = false;              // also search with the multilingual model
   // The folder of that model. If it does not exist, the platform starts without the model.
   std::filesystem::path multilingual_model = project_root() / ".cache/model-multilingual";
   bool default_state = true;  // --state was not given, so try the default gRPC ports first
   bool tls = false;           // mutual TLS between processes, with the state folder's certificates
-  std::string shop_name;      // empty: the orchestrator's default
-  std::string public_url;     // without a trailing slash; may be empty
+  std::string public_url;     // may be empty
   std::vector<std::string> allowed_origins;  // CORS origins besides the shop's own
   std::vector<std::string> trusted_proxies;  // whose X-Forwarded-For is trusted, besides loopback
   bool trust_loopback = true;                // as a proxy

@@ -116,7 +116,6 @@ absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(check_policy());
   BOOKSTORE_ASSIGN_OR_RETURN(payments_summary_,
                              check_selling_options(options_.settings, clock_.wall_ms()));
-  BOOKSTORE_RETURN_IF_ERROR(check_service_settings(options_));
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
   BOOKSTORE_RETURN_IF_ERROR(lock_state_folder());
   BOOKSTORE_RETURN_IF_ERROR(choose_endpoints());
@@ -334,15 +333,9 @@ absl::Status Platform::start_services() {
     std::vector<std::string>& names = started_.emplace_back();
     for (const ServiceInstance& service : group) {
       ServiceSpec spec = service_spec(service, endpoints_, state_, model);
-      if (service.name == "suggestions") add_model_options(spec.child.argv);
-      if (service.binary == "order_executor")
-        spec.child.argv.insert(spec.child.argv.end(),
-                               {"--bootstrap-expect", std::to_string(target_executors_)});
-      if (service.default_port == 0) add_http_options(spec.child.argv);
-      add_service_settings(options_.settings, service.name.substr(0, service.name.find('-')),
-                           spec.child);
-      add_policy_options(service, spec.child.argv);
-      add_selling_options(options_.settings, service.binary, spec.child.argv);
+      add_derived_options(service, spec.child.argv);
+      forward_settings(options_.settings, service.name.substr(0, service.name.find('-')),
+                       spec.child);
       if (options_.fault_injection)
         BOOKSTORE_RETURN_IF_ERROR(enable_fault_injection(service, spec.child));
       if (!std::filesystem::exists(spec.child.argv[0]))
@@ -406,36 +399,30 @@ absl::Status Platform::wait_for_cluster() {
                                       : write_endpoints(state_.endpoints(), endpoints_);
 }
 
-void Platform::add_model_options(std::vector<std::string>& argv) const {
-  if (options_.own_model) argv.push_back("--own-model");
-  argv.insert(argv.end(), {"--precision", options_.precision});
-  if (!endpoints_.multilingual_model.empty())
-    argv.insert(argv.end(), {"--multilingual-model", endpoints_.multilingual_model});
-  if (options_.previous_model.empty()) return;
-  argv.insert(argv.end(),
-              {"--previous-model", std::filesystem::absolute(options_.previous_model).string()});
-}
-
-void Platform::add_policy_options(const ServiceInstance& service,
-                                  std::vector<std::string>& argv) const {
-  if (service.binary != "orchestrator" && service.binary != "order_executor")
-    return;  // the other services make no outgoing calls
-  argv.insert(argv.end(),
-              {"--failure-policy", endpoints_.failure_policy_file(), "--failure-policy-copy",
-               (isolation_->folder_of(service, endpoints_) / "last-policy").string()});
-}
-
-void Platform::add_http_options(std::vector<std::string>& argv) const {
-  std::vector<std::string> proxies = options_.trusted_proxies;
-  if (options_.trust_loopback) proxies.insert(proxies.end(), {"127.0.0.0/8", "::1"});
-  const auto list = [](const std::vector<std::string>& items) {
-    return items.empty() ? "none" : absl::StrJoin(items, ",");
+// Adds the options whose values the platform computes, and that service_spec() cannot know.
+void Platform::add_derived_options(const ServiceInstance& service,
+                                   std::vector<std::string>& argv) const {
+  const auto add = [&argv](const std::string& option, const std::string& value) {
+    argv.insert(argv.end(), {option, value});
   };
-  argv.insert(argv.end(), {"--allow-origin", list(options_.allowed_origins), "--trusted-proxies",
-                           list(proxies)});
-  if (!options_.shop_name.empty()) argv.push_back("--shop-name=" + options_.shop_name);
-  if (!options_.public_url.empty()) argv.push_back("--public-url=" + options_.public_url);
-  if (has_pages()) argv.insert(argv.end(), {"--pages", pages_folder().string()});
+  if (service.binary == "suggestions") {
+    if (options_.own_model) argv.push_back("--own-model");
+    if (!endpoints_.multilingual_model.empty())
+      add("--multilingual-model", endpoints_.multilingual_model);
+  }
+  if (service.binary == "order_executor")
+    add("--bootstrap-expect", std::to_string(target_executors_));
+  if (service.binary == "orchestrator") {
+    std::vector<std::string> proxies = options_.trusted_proxies;
+    if (options_.trust_loopback) proxies.insert(proxies.end(), {"127.0.0.0/8", "::1"});
+    add("--trusted-proxies", proxies.empty() ? "none" : absl::StrJoin(proxies, ","));
+    if (has_pages()) add("--pages", pages_folder());
+  }
+  // The other services make no outgoing calls.
+  if (service.binary == "orchestrator" || service.binary == "order_executor") {
+    add("--failure-policy", endpoints_.failure_policy_file());
+    add("--failure-policy-copy", isolation_->folder_of(service, endpoints_) / "last-policy");
+  }
 }
 
 absl::Status Platform::wait_until_ready(const ServiceInstance& service) {
@@ -525,7 +512,7 @@ void Platform::print_summary() {
     rows.insert(rows.begin(),
                 {{{"shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},
                  {{"console"}, {url + "/console  token in " + endpoints_.admin_token_file}}});
-  if (!options_.public_url.empty()) rows.push_back({{"public URL"}, {options_.public_url + "/"}});
+  if (public_url.ok()) rows.push_back({{"public URL"}, {public_url->text() + "/"}});
   for (int instance = 2; instance <= endpoints_.orchestrators; ++instance)
     rows.push_back({{"HTTP API " + std::to_string(instance)},
                     {endpoints_.http_url(instance) + "/v1/books  metrics http://" +

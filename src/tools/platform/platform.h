@@ -72,9 +72,7 @@ class Platform {
                                     const std::map<std::string, uint16_t>& defaults,
                                     std::set<uint16_t> reserved);
   absl::Status wait_for_cluster();
-  void add_model_options(std::vector<std::string>& argv) const;
-  void add_policy_options(const ServiceInstance& service, std::vector<std::string>& argv) const;
-  void add_http_options(std::vector<std::string>& argv) const;
+  void add_derived_options(const ServiceInstance& service, std::vector<std::string>& argv) const;
   absl::Status enable_fault_injection(const ServiceInstance& service, SubprocessSpec& child);
   absl::Status wait_until_ready(const ServiceInstance& service);
   absl::Status wait_for_vectors();

@@ -24,12 +24,6 @@ struct ServiceInstance {
   int instance = 1;
 };
 
-// Maximum number of orchestrators that share one database and executor cluster on a host.
-inline constexpr int kOrchestratorsMax = 8;
-// Maximum number of instances each of transaction verification and fraud detection (the checkers).
-// Their default ports are 10 apart and must stay below the executors'.
-inline constexpr int kCheckersMax = 8;
-
 struct ServiceCounts {
   int orchestrators = 1;
   int executors = 1;

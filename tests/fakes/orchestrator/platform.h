@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/bytes.h"
+#include "configuration/option_table.h"
 #include "crypto/secret.h"
 #include "http/server.h"
 #include "json/json.h"
@@ -53,17 +54,18 @@ struct Platform {
 
   static Options options(const checkout::FakeServices& services, const std::string& conninfo,
                          const std::string& fault_server, const shop::ActiveSettings& settings) {
-    Options options;
+    process::Options values = configuration::options_of(configuration::kOrchestrator);
+    values.set("fault-server", fault_server)
+        .set("database", conninfo)
+        .set("verification", services.verification)
+        .set("fraud", services.fraud)
+        .set("suggestions", services.suggestions)
+        .set("payment", services.payment)
+        .set("executor", services.executor)
+        .set("checkouts", "32")
+        .set("database-threads", "4");
+    Options options = read_options(values).value();
     options.runner.settings = &settings;
-    options.fault_server = fault_server;
-    options.database = conninfo;
-    options.verification = {services.verification};
-    options.fraud = {services.fraud};
-    options.suggestions = {services.suggestions};
-    options.payment = {services.payment};
-    options.executor = {services.executor};
-    options.checkouts = 32;
-    options.database_threads = 4;
     // Generous timeouts keep tests from failing on a slow machine.
     checkout::Runner::Config& runner = options.runner;
     runner.request_ms = 15'000;

@@ -231,7 +231,7 @@ def test_smtp_password_and_templates_reach_only_the_orchestrator(helm):
 
 
 def test_every_variable_is_an_option_of_its_service(helm):
-    """A service ignores unknown variables, so a renamed option would go unnoticed."""
+    """A service only warns of unknown variables, so a renamed option could go unnoticed."""
     pods = helm.pods(*STRIPE, *MAIL)
     for name in [*STATELESS, "executor"]:
         program = programs.ROOT / "build/release/bin" / pods[name]["spec"]["containers"][0]["command"][0]

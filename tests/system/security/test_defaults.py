@@ -97,6 +97,13 @@ def test_invalid_file_stops_the_start_and_is_named(platform, text, error):
     assert list(platform.state.iterdir()) == [file] and file.read_text() == text
 
 
+def test_unknown_variable_is_named_without_its_value(platform, monkeypatch):
+    monkeypatch.setenv("BOOKSTORE_DATABSE", "hunter2")
+    error = failed_up(platform, "--set", "orchestrator.retain-histories=30")
+    assert "BOOKSTORE_DATABSE is unknown" in error and "hunter2" not in error
+    assert error.count("is unknown") == 1, "the variables of the scripts and tests are known"
+
+
 @pytest.mark.long
 def test_options_survive_restart_and_failed_start_and_can_be_reset(platform):
     file = platform.state / "bookstore.toml"

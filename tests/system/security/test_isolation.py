@@ -134,7 +134,8 @@ def test_restart_takes_over_files_of_root_but_not_link_targets(shop, tmp_path):
 @pytest.mark.long
 def test_services_do_not_inherit_variables_of_one_process_or_of_the_tools(platform, monkeypatch):
     withheld = {"BOOKSTORE_LISTEN": "127.0.0.1:1", "BOOKSTORE_CONFIG": "/nonexistent.toml",
-                "BOOKSTORE_ADDRESS": "127.0.0.1:1", "BOOKSTORE_MEMBERS": "127.0.0.1:1"}
+                "BOOKSTORE_ADDRESS": "127.0.0.1:1", "BOOKSTORE_MEMBERS": "127.0.0.1:1",
+                "BOOKSTORE_SMTP_USER": "shop", "BOOKSTORE_STRIPE_KEY": "unknown"}
     with monkeypatch.context() as patch:
         for name, value in {**withheld, "BOOKSTORE_LOG_LEVEL": "info"}.items():
             patch.setenv(name, value)

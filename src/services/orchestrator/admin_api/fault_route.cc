@@ -74,9 +74,10 @@ class SupervisorClient {
 }  // namespace
 
 void add_fault_route(AdminRouter& router, const RouteContext& context) {
-  const auto supervisor = context.fault_server.empty() ? nullptr
-                                                       : std::make_shared<SupervisorClient>(
-                                                             context.fault_server, context.clock);
+  const std::string fault_server = context.options.text("fault-server");
+  const auto supervisor = fault_server.empty()
+                              ? nullptr
+                              : std::make_shared<SupervisorClient>(fault_server, context.clock);
   router.add("GET", kFaultPath, [supervisor](const ExchangePtr& exchange) {
     if (!supervisor) return respond_error(*exchange, "not_for_breaking", kDisabledMessage);
     supervisor->forward(exchange, "");

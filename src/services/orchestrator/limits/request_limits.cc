@@ -106,7 +106,7 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     std::vector<std::string_view> limits = {"concurrency", "streams", "connections"};
     for (size_t kind = 0; kind < kRequestKinds; ++kind) {
       buckets_.emplace_back(context.limits.rates[kind]);
-      limits.push_back(kRateLimits[kind].name);
+      limits.push_back(kRateLimitNames[kind]);
     }
     for (const std::string_view limit : limits) {
       limited_[limit] = &metrics.counter("bookstore_requests_limited_total",
@@ -165,7 +165,7 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     const base::DurationMs wait_ms = buckets_[kind].take(
         client, token_cost(kind, exchange.request()), context_.clock.steady_ms());
     lock.unlock();
-    if (wait_ms > 0) reject(exchange, kRateLimits[kind].name, wait_ms);
+    if (wait_ms > 0) reject(exchange, kRateLimitNames[kind], wait_ms);
     return wait_ms == 0;
   }
 

@@ -122,7 +122,7 @@ TEST_F(RequestLimitsTest, ForwardedAddressCountsOnlyBehindTrustedProxy) {
 }
 
 TEST_F(RequestLimitsTest, DisabledClientLimitsRejectNoRequest) {
-  limits_.client_limits = "off";
+  limits_.client_limits = false;
   start();
   hold_ = true;
   for (int i = 0; i < 100; ++i) send(kPupil, "/v1/checkout", {}, "POST");

@@ -5,38 +5,35 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "configuration/option_table.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
-TEST(PaymentOptions, SecretKeyAsPublishableKeyIsRefusedAndNotQuoted) {
-  PaymentOptions options{.stripe_publishable_key = "sk_live_xyz", .provider_name = "stripe"};
-  EXPECT_THAT(options.finalize().ToString(),
-              ::testing::AllOf(::testing::HasSubstr("is a secret key"),
-                               ::testing::Not(::testing::HasSubstr("xyz"))));
-  options.stripe_publishable_key = "";
-  EXPECT_FALSE(options.finalize().ok());
-  options.stripe_publishable_key = "pk_live_xyz";
-  EXPECT_TRUE(options.finalize().ok());
-  EXPECT_EQ(options.provider, shop::PaymentProvider::kStripeLive);
-  options.provider_name = "sandbox";
-  EXPECT_FALSE(options.finalize().ok()) << "the sandbox would sell without payment";
+TEST(PaymentOptions, StripeAndItsPublishableKeyNeedEachOther) {
+  process::Options values = configuration::options_of(configuration::kOrchestrator);
+  EXPECT_FALSE(read_payment_options(values.set("payment-provider", "stripe")).ok());
+  values.set("stripe-publishable-key", "pk_live_xyz");
+  EXPECT_EQ(read_payment_options(values).value().provider, shop::PaymentProvider::kStripeLive);
+  EXPECT_FALSE(read_payment_options(values.set("payment-provider", "sandbox")).ok())
+      << "the sandbox would sell without payment";
 }
 
 TEST(PaymentOptions, WebhookFileHasOneSigningSecretPerLine) {
   const std::string file = ::testing::TempDir() + "stripe-webhook-" + std::to_string(getpid());
-  PaymentOptions options{.stripe_publishable_key = "pk_test_xyz",
-                         .provider_name = "stripe",
-                         .stripe_webhook_secret_file = file};
+  process::Options values = configuration::options_of(configuration::kOrchestrator);
+  values.set("payment-provider", "stripe")
+      .set("stripe-publishable-key", "pk_test_xyz")
+      .set("stripe-webhook-secret-file", file);
   const auto load = [&](const char* text) {
-    return base::write_file(file, text, {.mode = 0600, .durable = false}).ok() &&
-           options.finalize().ok();
+    EXPECT_TRUE(base::write_file(file, text, {.mode = 0600, .durable = false}).ok());
+    return read_payment_options(values);
   };
-  ASSERT_TRUE(load("whsec_new\r\n\nwhsec_old\n"));
+  const PaymentOptions options = load("whsec_new\r\n\nwhsec_old\n").value();
   ASSERT_EQ(options.stripe_webhook_secrets->size(), 2);
   EXPECT_EQ(options.stripe_webhook_secrets->front().reveal(), "whsec_new");
   for (const char* text : {"", "whsec_", "whsec_new\nsk_test_xyz"})
-    EXPECT_FALSE(load(text)) << text;
+    EXPECT_FALSE(load(text).ok()) << text;
   std::filesystem::remove(file);
 }
 

@@ -8,9 +8,9 @@ bookstore_library(NAME stripe_core LAYER 4
 bookstore_library(NAME stripe LAYER 5
   HDRS client.h stripe_config.h stripe_options.h stripe_provider.h transport.h
   SRCS client.cc stripe_options.cc stripe_provider.cc transport.cc
-  DEPS base crypto http payment_core process shop_core stripe_core telemetry
+  DEPS base crypto http payment_core process_core shop_core stripe_core telemetry
   EXTERNAL absl threads)
 
-bookstore_test(NAME stripe_test DEPS payment_intent_contract stripe
+bookstore_test(NAME stripe_test DEPS configuration payment_intent_contract stripe
   SRCS account_health_test.cc rate_limiter_test.cc requests_test.cc responses_test.cc
        stripe_contract_test.cc stripe_options_test.cc stripe_provider_test.cc)

@@ -8,15 +8,12 @@
 
 namespace bookstore::payment::stripe {
 
-inline constexpr char kDefaultApiUrl[] = "https://api.stripe.com";
-inline constexpr char kDefaultShopId[] = "bookstore";
-
-// How to reach a Stripe account. Options::load() (stripe_options.h) returns a valid one.
+// How to reach a Stripe account. read_config() (stripe_options.h) returns a valid one.
 struct Config {
   shop::PaymentProvider mode = shop::PaymentProvider::kStripeTest;
   crypto::Secret secret_key;
-  std::string api_url = kDefaultApiUrl;  // Without "/v1" and without a trailing slash.
-  std::string shop_id = kDefaultShopId;
+  std::string api_url;  // Without "/v1" and without a trailing slash.
+  std::string shop_id;
   int64_t requests_per_second = 20;
 };
 

@@ -2,6 +2,8 @@
 
 #include <cstdlib>
 
+#include "configuration/option_table.h"
+#include "configuration/option_types.h"
 #include "payment/stripe/stripe_options.h"
 #include "payment/stripe/stripe_provider.h"
 #include "tests/fakes/payment/intent_provider_contract.h"
@@ -15,11 +17,13 @@ TEST(StripeContract, DISABLED_AdapterBehavesLikeTheSandbox) {
   const char* const key_file = std::getenv("BOOKSTORE_STRIPE_SECRET_KEY_FILE");
   const char* const url = std::getenv("BOOKSTORE_STRIPE_API_URL");
   ASSERT_NE(key_file, nullptr) << "set BOOKSTORE_STRIPE_SECRET_KEY_FILE";
-  const Options options{.payment_provider = "stripe",
-                        .secret_key_file = key_file,
-                        .api_url = url != nullptr ? url : kDefaultApiUrl,
-                        .shop_id = "bookstore-contract"};
-  auto config = options.load();
+  process::Options options = configuration::options_of(configuration::kPayment);
+  options.set("payment-provider", "stripe")
+      .set("stripe-secret-key-file", key_file)
+      .set("stripe-shop-id", "bookstore-contract");
+  if (url != nullptr) options.set("stripe-api-url", url);
+  ASSERT_EQ(configuration::check_stripe_url(options.text("stripe-api-url")), "");
+  auto config = read_config(options);
   ASSERT_TRUE(config.ok()) << config.status();
   ASSERT_EQ((*config)->mode, shop::PaymentProvider::kStripeTest);
   const base::SystemClock clock;

@@ -1,30 +1,15 @@
 #pragma once
 
-#include <cstdint>
 #include <optional>
-#include <string>
 
 #include "absl/status/statusor.h"
 #include "payment/stripe/stripe_config.h"
-#include "process/process.h"
+#include "process/options.h"
 
 namespace bookstore::payment::stripe {
 
-// The payment service's options that select and configure Stripe. Call declare(), parse the command
-// line, then call load().
-struct Options {
-  std::string payment_provider = "sandbox";
-  std::string secret_key_file;
-  std::string api_url = kDefaultApiUrl;
-  std::string shop_id = kDefaultShopId;
-  int64_t requests_per_second = 0;  // 0 selects the default of the key's mode.
-
-  // Registers the options, and makes parsing fail unless check() passes.
-  void declare(process::Process& process);
-  // Validates the options without reading the key. An error never quotes an option's value.
-  absl::Status check() const;
-  // Reads the secret key. Returns nullopt if the provider is the sandbox.
-  absl::StatusOr<std::optional<Config>> load() const;
-};
+// Reads the secret key that the payment service's options name. Returns nullopt if the provider is
+// the sandbox, and an error, which never quotes a key, if the options or the file are unusable.
+absl::StatusOr<std::optional<Config>> read_config(const process::Options& options);
 
 }  // namespace bookstore::payment::stripe

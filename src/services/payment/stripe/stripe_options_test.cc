@@ -6,6 +6,7 @@
 
 #include "base/file.h"
 #include "base/status.h"
+#include "configuration/option_table.h"
 
 namespace bookstore::payment::stripe {
 namespace {
@@ -15,12 +16,14 @@ class StripeOptionsTest : public ::testing::Test {
   ~StripeOptionsTest() override { std::filesystem::remove(file_); }
   absl::StatusOr<std::optional<Config>> load(const char* key) {
     EXPECT_TRUE(base::write_file(file_, key, {.mode = 0600, .durable = false}).ok());
-    return options_.load();
+    return read_config(options_);
   }
   std::string error(const char* key) { return base::str(load(key).status().message()); }
 
   const std::string file_ = ::testing::TempDir() + "stripe-key-" + std::to_string(getpid());
-  Options options_{.payment_provider = "stripe", .secret_key_file = file_};
+  process::Options options_ = configuration::options_of(configuration::kPayment)
+                                  .set("payment-provider", "stripe")
+                                  .set("stripe-secret-key-file", file_);
 };
 
 TEST_F(StripeOptionsTest, KeySelectsModeAndRate) {
@@ -36,28 +39,12 @@ TEST_F(StripeOptionsTest, WrongKindOfKeyIsNamedButNotQuoted) {
   EXPECT_THAT(error("pk_live_xyz"), AllOf(HasSubstr("publishable key"), Not(HasSubstr("xyz"))));
   EXPECT_THAT(error("whsec_xyz"), HasSubstr("signing secret"));
   EXPECT_THAT(error("sk_test_xyz\nsk_live_xyz"), HasSubstr("exactly one key"));
-  options_.secret_key_file = "sk_live_xyz";
-  EXPECT_THAT(error(""), AllOf(HasSubstr("path of a file"), Not(HasSubstr("xyz"))));
-}
-
-TEST_F(StripeOptionsTest, PlainHttpIsAllowedOnlyOnLoopback) {
-  for (const char* url :
-       {"https://a.example/", "http://127.0.0.1:1/a", "http://[::1]:1", "http://localhost"}) {
-    options_.api_url = url;
-    EXPECT_TRUE(options_.check().ok()) << url;
-  }
-  for (const char* url :
-       {"http://api.stripe.com", "http://localhost.example", "http://127.0.0.1@a.example",
-        "http://10.0.0.1", "https://api.stripe.com/v1", "file:///a", ""}) {
-    options_.api_url = url;
-    EXPECT_FALSE(options_.check().ok()) << url;
-  }
 }
 
 TEST_F(StripeOptionsTest, KeyWithTheSandboxIsAnError) {
-  options_.payment_provider = "sandbox";
+  options_.set("payment-provider", "sandbox");
   EXPECT_THAT(error("sk_test_1a"), ::testing::HasSubstr("--payment-provider stripe"));
-  EXPECT_FALSE(Options().load().value().has_value());
+  EXPECT_FALSE(read_config(configuration::options_of(configuration::kPayment)).value().has_value());
 }
 
 }  // namespace

@@ -32,6 +32,7 @@ class StripeProviderTest : public ::testing::Test {
     router_.add("POST", "/v1/payment_intents/{id}/{action}", keep);
     provider_.emplace(Config{.secret_key = crypto::Secret(std::string_view("sk_test_1a")),
                              .api_url = "http://127.0.0.1:" + std::to_string(*server_.start()),
+                             .shop_id = "bookstore",
                              .requests_per_second = 10'000},
                       clock_, metrics_);
     requests_.take()->respond({200, {}, R"({"data":[],"has_more":false})"});  // The probe.

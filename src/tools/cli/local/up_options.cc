@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "configuration/option_table.h"
 #include "platform/config/settings.h"
 
 namespace bookstore::cli {
@@ -11,18 +12,24 @@ namespace {
 
 constexpr char kStoredGroup[] = "Options that are stored in DIR/bookstore.toml for later starts";
 
+using OptionKind = process::OptionType::Kind;
+
+std::string lasting_help(const configuration::TableOption& option) {
+  std::string help = option.help;
+  if (option.type.kind == OptionKind::kList) help += "; repeatable";
+  return *option.default_value == '\0' ? help : help + " (default: " + option.default_value + ")";
+}
+
 // Records the option in `options.changes`. Invalid values are usage errors.
-void add_lasting_option(CLI::App& command, const platform::LastingOption& option,
+void add_lasting_option(CLI::App& command, const configuration::TableOption& option,
                         platform::PlatformOptions& options) {
-  using Kind = platform::LastingOption::Kind;
   const std::string name = option.name;
   const auto record = [&options, &option, name](std::vector<std::string> values) {
-    if (option.kind == Kind::kList) std::erase(values, "none");
-    if (option.kind == Kind::kPath && !values.front().empty())
+    if (option.type.kind == OptionKind::kList) std::erase(values, "none");
+    if (option.type.is_path() && !values.front().empty())
       values = {std::filesystem::absolute(values.front()).string()};
-    platform::PlatformOptions scratch;
-    if (const absl::Status valid = platform::apply_setting(name, values, scratch); !valid.ok())
-      throw CLI::ValidationError("--" + name, std::string(valid.message()));
+    if (const std::string error = platform::setting_error(name, values); !error.empty())
+      throw CLI::ValidationError("--" + name, error);
     // Without --own-model, --model only locates the pinned model, which is not a setting.
     if (name == "model" && !options.own_model)
       options.model = values.front();
@@ -30,18 +37,18 @@ void add_lasting_option(CLI::App& command, const platform::LastingOption& option
       options.changes[name] = std::move(values);
   };
   CLI::Option* added = nullptr;
-  if (option.kind == Kind::kFlag) {
-    added = command.add_flag_function(
-        "--" + name + ",!--no-" + name,
-        [record](int64_t count) { record({count > 0 ? "true" : "false"}); }, option.help);
-  } else if (option.kind == Kind::kList) {
-    added = command.add_option_function<std::vector<std::string>>("--" + name, record, option.help)
+  if (option.type.kind == OptionKind::kFlag) {
+    added = command.add_flag_function("--" + name + ",!--no-" + name, [record](int64_t count) {
+      record({count > 0 ? "true" : "false"});
+    });
+  } else if (option.type.kind == OptionKind::kList) {
+    added = command.add_option_function<std::vector<std::string>>("--" + name, record)
                 ->allow_extra_args(false);
   } else {
     added = command.add_option_function<std::string>(
-        "--" + name, [record](const std::string& value) { record({value}); }, option.help);
+        "--" + name, [record](const std::string& value) { record({value}); });
   }
-  added->type_name(option.value_name)->group(kStoredGroup);
+  added->type_name(option.type.value_name)->description(lasting_help(option))->group(kStoredGroup);
   if (name == "failure-policy") added->envname("BOOKSTORE_FAILURE_POLICY");
 }
 
@@ -80,8 +87,8 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
   // CLI11 handles options in the order of their declaration, and --model depends on this one.
   command.add_flag("--own-model", options.own_model,
                    "allow a --model other than the pinned one, and store it");
-  for (const platform::LastingOption& option : platform::lasting_options())
-    add_lasting_option(command, option, options);
+  for (const configuration::TableOption& option : configuration::option_table())
+    if (option.belongs_to(configuration::kUp)) add_lasting_option(command, option, options);
   add_set_and_unset(command, options.changes);
   command
       .add_option("--multilingual-model", options.multilingual_model,

@@ -11,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "configuration/option_table.h"
 #include "json/json.h"
 #include "platform/options.h"
 #include "platform/state/endpoints.h"
@@ -68,8 +69,9 @@ std::string toml_scalar(const std::string& value) {
 }
 
 std::string toml_line(const std::string& name, const std::vector<std::string>& values) {
-  const LastingOption* const option = find_lasting_option(name);
-  const bool list = values.size() != 1 || (option && option->kind == LastingOption::Kind::kList);
+  const auto* const option = configuration::find_option(configuration::kUp, name);
+  const bool list =
+      values.size() != 1 || (option && option->type.kind == process::OptionType::Kind::kList);
   std::vector<std::string> items;
   for (const std::string& value : values) items.push_back(toml_scalar(value));
   return absl::StrCat(name.substr(name.find('.') + 1), " = ", list ? "[" : "",
@@ -186,19 +188,19 @@ absl::Status load_config(PlatformOptions& options) {
   const auto stored = parse_config(text);
   if (!stored.ok()) return config_error(state, stored.status());
   for (const auto& [name, values] : options.changes) {
-    PlatformOptions scratch;
-    if (!values && !stored->contains(name) && !find_lasting_option(name) &&
-        !apply_setting(name, {"any"}, scratch).ok())
+    if (!values && !stored->contains(name) && !setting_name_error(name).empty())
       return absl::InvalidArgumentError("--unset " + name + ": unknown option");
   }
-  for (const auto& [name, values] : with_changes(*stored, options.changes)) {
-    const absl::Status applied = apply_setting(name, values, options);
-    if (applied.ok()) continue;
-    const auto error = absl::InvalidArgumentError(absl::StrCat(name, ": ", applied.message()));
+  Settings settings = with_changes(*stored, options.changes);
+  for (const auto& [name, values] : settings) {
+    const std::string reason = setting_error(name, values);
+    if (reason.empty()) continue;
+    const auto error = absl::InvalidArgumentError(absl::StrCat(name, ": ", reason));
     if (!options.changes.contains(name)) return config_error(state, error);
     return absl::InvalidArgumentError(
-        absl::StrCat(find_lasting_option(name) ? "--" : "--set ", error.message()));
+        absl::StrCat(name.find('.') == std::string::npos ? "--" : "--set ", error.message()));
   }
+  apply_settings(std::move(settings), options);
   BOOKSTORE_RETURN_IF_ERROR(edit_config(text, options.changes).status());
   return check_database_is_chosen(state, options);
 }

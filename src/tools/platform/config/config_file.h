@@ -10,7 +10,7 @@
 namespace bookstore::platform {
 
 // Parses the text of the file. Returns InvalidArgument, with the line or key, if it is not TOML or
-// a value has the wrong type. apply_setting() validates names and values.
+// a value has the wrong type. setting_error() validates names and values.
 absl::StatusOr<Settings> parse_config(const std::string& text);
 
 // Returns `text` with `changes` applied. All other lines are kept, unless a changed option is part

@@ -81,6 +81,8 @@ TEST_F(ConfigFile, InvalidFileGivesErrorWithFileAndKey) {
       {"listen = '0.0.0.0:80'", ": listen: '0.0.0.0:80' is neither"},
       {"[frod]\nx = 1", ": frod.x: unknown service"},
       {"[fraud]\nkey-file = '/k'", ": fraud.key-file: 'up' sets this option"},
+      {"[fraud]\nthraeds = 4", ": fraud.thraeds: unknown option"},
+      {"[inventory]\nthreads = 0", ": inventory.threads: '0' is not a number from 1 to 64"},
       {"[fraud.rules]\nx = 1", ": fraud.rules: expected text"},
       {"http = 1\ntls = tr", ": line 2"},
       {std::string(64, '\0'), ": line 1"},
@@ -92,8 +94,16 @@ TEST_F(ConfigFile, InvalidFileGivesErrorWithFileAndKey) {
 }
 
 TEST_F(ConfigFile, InvalidArgumentGivesErrorWithOption) {
-  EXPECT_EQ(load({{"executors", Values{"2"}}}), "--executors: '2' is not 1, 3 or 5");
+  EXPECT_EQ(load({{"executors", Values{"2"}}}), "--executors: must be 1, 3 or 5");
   EXPECT_EQ(load({{"tsl", std::nullopt}}), "--unset tsl: unknown option");
+}
+
+TEST_F(ConfigFile, RetentionOptionsAreCheckedBeforeAnythingStarts) {
+  EXPECT_THAT(load({{"orchestrator.retain-histories", Values{"30"}}}),
+              HasSubstr("--set orchestrator.retain-histories: '30' is not valid"));
+  EXPECT_THAT(load({{"orchestrator.retention-confirm-date", Values{"today"}}}),
+              HasSubstr("YYYY-MM-DD"));
+  EXPECT_EQ(load({{"orchestrator.retain-histories", Values{"never"}}}), "");
 }
 
 TEST_F(ConfigFile, LostDatabaseLineDoesNotSelectEmbeddedDatabase) {
@@ -131,10 +141,10 @@ TEST(EditConfig, InlineTableKeepsItsOtherValues) {
 
 TEST(ServiceSettings, SecretIsPassedInEnvironmentAndNotAsArgument) {
   SubprocessSpec child;
-  add_service_settings({{"payment.log-level", {"debug"}},
-                        {"payment.sandbox-database", {"postgresql://u:secret@db"}},
-                        {"fraud.log-level", {"error"}}},
-                       "payment", child);
+  forward_settings({{"payment.log-level", {"debug"}},
+                    {"payment.sandbox-database", {"postgresql://u:secret@db"}},
+                    {"fraud.log-level", {"error"}}},
+                   "payment", child);
   EXPECT_THAT(child.argv, ElementsAre("--log-level=debug"));
   EXPECT_THAT(child.environment,
               ElementsAre("BOOKSTORE_SANDBOX_DATABASE=postgresql://u:secret@db"));

@@ -13,29 +13,6 @@ namespace {
 
 constexpr size_t kSecretFileBytesMax = 4'096;
 
-struct SellingOption {
-  std::string_view name;
-  std::string_view binary;  // of the only service that gets it; empty for orchestrator and payment
-
-  bool is_for_stripe() const { return name.starts_with("stripe-"); }
-};
-
-constexpr SellingOption kSellingOptions[] = {{"payment-provider", ""},
-                                             {"shop-settings", "orchestrator"},
-                                             {"payment-timeout-seconds", "orchestrator"},
-                                             {"smtp-url", "orchestrator"},
-                                             {"smtp-user", "orchestrator"},
-                                             {"smtp-password-file", "orchestrator"},
-                                             {"smtp-ca-file", "orchestrator"},
-                                             {"mail-from", "orchestrator"},
-                                             {"templates", "orchestrator"},
-                                             {"stripe-publishable-key", "orchestrator"},
-                                             {"stripe-webhook-secret-file", "orchestrator"},
-                                             {"stripe-secret-key-file", "payment"},
-                                             {"stripe-api-url", "payment"},
-                                             {"stripe-shop-id", "payment"},
-                                             {"stripe-requests-per-second", "payment"}};
-
 std::string selling_value(const Settings& settings, std::string_view name) {
   const auto found = settings.find(std::string(name));
   return found == settings.end() ? "" : found->second.front();
@@ -56,10 +33,10 @@ absl::StatusOr<std::string> read_secret_file(const Settings& settings, std::stri
 
 absl::StatusOr<shop::PaymentProvider> configured_provider(const Settings& settings) {
   const std::string name = selling_value(settings, "payment-provider");
-  const auto is_given = [&](const SellingOption& option) {
-    return option.is_for_stripe() && settings.contains(std::string(option.name));
+  const auto is_for_stripe = [](const auto& setting) {
+    return setting.first.starts_with("stripe-");
   };
-  if (name.empty() && std::ranges::any_of(kSellingOptions, is_given))
+  if (name.empty() && std::ranges::any_of(settings, is_for_stripe))
     return absl::InvalidArgumentError(
         "Stripe's options have no effect on the sandbox, which charges no card; pass "
         "'--payment-provider stripe' or '--payment-provider sandbox'");
@@ -102,18 +79,6 @@ absl::StatusOr<std::string> check_selling_options(const Settings& settings, base
 bool is_live_mode(const Settings& settings) {
   const auto provider = configured_provider(settings);
   return provider.ok() && *provider == shop::PaymentProvider::kStripeLive;
-}
-
-void add_selling_options(const Settings& settings, const std::string& binary,
-                         std::vector<std::string>& argv) {
-  if (binary != "orchestrator" && binary != "payment") return;
-  const bool stripe = selling_value(settings, "payment-provider") == "stripe";
-  for (const SellingOption& option : kSellingOptions) {
-    const std::string value = selling_value(settings, option.name);
-    if (!value.empty() && (stripe || !option.is_for_stripe()) &&
-        (option.binary.empty() || option.binary == binary))
-      argv.insert(argv.end(), {"--" + std::string(option.name), value});
-  }
 }
 
 }  // namespace bookstore::platform

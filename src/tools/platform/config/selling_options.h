@@ -1,7 +1,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
@@ -17,9 +16,5 @@ absl::StatusOr<std::string> check_selling_options(const Settings& settings, base
 
 // Returns true if the options, which must be valid, select Stripe's live mode.
 bool is_live_mode(const Settings& settings);
-
-// Adds the options of the service `binary` to its arguments.
-void add_selling_options(const Settings& settings, const std::string& binary,
-                         std::vector<std::string>& argv);
 
 }  // namespace bookstore::platform

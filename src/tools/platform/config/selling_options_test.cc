@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "platform/options.h"
 
 namespace bookstore::platform {
 namespace {
@@ -25,10 +24,10 @@ class SellingOptions : public ::testing::Test {
     const auto summary = check_selling_options(settings_, 0);
     return summary.value_or(std::string(summary.status().message()));
   }
-  std::vector<std::string> arguments(const std::string& binary) const {
-    std::vector<std::string> argv;
-    add_selling_options(settings_, binary, argv);
-    return argv;
+  std::vector<std::string> arguments(const std::string& role) const {
+    SubprocessSpec child;
+    forward_settings(settings_, role, child);
+    return child.argv;
   }
 
   const std::string file_ =
@@ -48,21 +47,20 @@ TEST_F(SellingOptions, KeysMustBePrivateAndOfOneModeAndLiveModeNeedsOwnSettings)
 
 TEST_F(SellingOptions, OnlyPaymentGetsTheSecretKeyAndOnlyWithStripe) {
   EXPECT_THAT(arguments("payment"),
-              ElementsAre("--payment-provider", "stripe", "--stripe-secret-key-file", file_));
-  EXPECT_THAT(arguments("orchestrator"), ElementsAre("--payment-provider", "stripe"));
+              ElementsAre("--payment-provider=stripe", "--stripe-secret-key-file", file_));
+  EXPECT_THAT(arguments("orchestrator"), ElementsAre("--payment-provider=stripe"));
   EXPECT_THAT(arguments("inventory"), ElementsAre());
   settings_["payment-provider"] = {"sandbox"};
-  EXPECT_THAT(arguments("payment"), ElementsAre("--payment-provider", "sandbox"));
+  EXPECT_THAT(arguments("payment"), ElementsAre("--payment-provider=sandbox"));
 }
 
 TEST_F(SellingOptions, SecretInPlaceOfAnOptionIsRejectedWithoutBeingQuoted) {
   const std::string key = "sk_live_" + std::string(24, 'x');
   for (const char* name :
        {"stripe-secret-key-file", "stripe-publishable-key", "payment.stripe-secret-key-file"}) {
-    PlatformOptions options;
-    const absl::Status status = apply_setting(name, {key}, options);
-    EXPECT_FALSE(status.ok()) << name;
-    EXPECT_THAT(status.ToString(), ::testing::Not(HasSubstr(key)));
+    const std::string error = setting_error(name, {key});
+    EXPECT_NE(error, "") << name;
+    EXPECT_THAT(error, ::testing::Not(HasSubstr(key)));
   }
 }
 

@@ -2,16 +2,14 @@
 
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "platform/supervisor/subprocess.h"
 
-// The lasting options of `up`: their names, validation and effect. The command line and the
-// configuration file both use this one table.
+// The lasting options of `up`, from its command line and its configuration file: their validation
+// and effect. configuration/option_table.h declares them.
 namespace bookstore::platform {
 
 struct PlatformOptions;
@@ -21,38 +19,22 @@ using Settings = std::map<std::string, std::vector<std::string>>;
 // Changes to Settings. Nullopt removes the option, which restores its default.
 using SettingChanges = std::map<std::string, std::optional<std::vector<std::string>>>;
 
-struct LastingOption {
-  enum class Kind { kText, kPath, kInteger, kFlag, kList };
+// Returns what is wrong with `name`, or "" if it is an option of `up` or a service option
+// ("SERVICE.NAME") that may be set.
+std::string setting_name_error(const std::string& name);
+// The same, but also validates the values.
+std::string setting_error(const std::string& name, const std::vector<std::string>& values);
 
-  const char* name;
-  Kind kind;
-  const char* value_name;  // in --help
-  const char* help;
-  // Stores one value in `options`. Returns what is wrong with it, or "" if it is valid.
-  std::string (*apply)(const std::string& value, PlatformOptions& options);
-};
-
-std::span<const LastingOption> lasting_options();
-// Returns null if `up` has no such lasting option.
-const LastingOption* find_lasting_option(std::string_view name);
-
-// Validates one option and stores it in `options`. Of a service option ("SERVICE.NAME") only the
-// form is checked; see check_service_settings(). Returns InvalidArgument with the reason.
-absl::Status apply_setting(const std::string& name, const std::vector<std::string>& values,
-                           PlatformOptions& options);
+// Stores `settings`, which must be valid, in `options`, and sets the fields that depend on them.
+void apply_settings(Settings settings, PlatformOptions& options);
 
 Settings with_changes(Settings settings, const SettingChanges& changes);
 
-// Adds the options of the table `service` to that service's process. A value that may contain a
-// password goes into the environment, because arguments are visible to all users.
-void add_service_settings(const Settings& settings, const std::string& service,
-                          SubprocessSpec& child);
+// Passes the options that belong to the service `role`, such as "fraud", to its process. `settings`
+// must be valid.
+void forward_settings(const Settings& settings, const std::string& role, SubprocessSpec& child);
 
-// Runs the binary of each service that has options with --check-options. Returns InvalidArgument
-// with the name and origin of the first option that is rejected.
-absl::Status check_service_settings(const PlatformOptions& options);
-
-// Returns "name=value" for each option, separated by spaces and without possible secrets.
+// Returns "name=value" for each option, separated by spaces and without secrets.
 std::string describe_settings(const Settings& settings);
 
 // Returns a message for each option that exposes the shop.

@@ -10,6 +10,8 @@
 #include "absl/strings/str_join.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "configuration/environment.h"
+#include "configuration/option_table.h"
 #include "http/address.h"
 #include "platform/isolation/ownership.h"
 #include "platform/isolation/port_reservation.h"
@@ -34,11 +36,16 @@ constexpr std::string_view kInheritedVariables[] = {
 constexpr std::string_view kProxyVariables[] = {"https_proxy", "HTTPS_PROXY", "no_proxy",
                                                 "NO_PROXY"};
 
-// Options that describe a single process, and variables of the command-line tools.
+// The configuration file of a single process, and variables of the command-line tools.
 constexpr std::string_view kWithheldVariables[] = {
-    "BOOKSTORE_LISTEN",     "BOOKSTORE_METRICS_LISTEN", "BOOKSTORE_CONFIG",  "BOOKSTORE_CLOCK_HOST",
-    "BOOKSTORE_ADDRESS",    "BOOKSTORE_MEMBER",         "BOOKSTORE_MEMBERS", "BOOKSTORE_URL",
-    "BOOKSTORE_TOKEN_FILE", "BOOKSTORE_CERTIFICATES"};
+    "BOOKSTORE_CONFIG", "BOOKSTORE_URL", "BOOKSTORE_TOKEN_FILE", "BOOKSTORE_CERTIFICATES"};
+
+bool is_withheld(std::string_view variable) {
+  for (const auto& option : configuration::option_table())
+    if (option.has(configuration::kNotInherited) && process::variable_name(option.name) == variable)
+      return true;
+  return std::ranges::count(kWithheldVariables, variable) > 0;
+}
 
 std::string* find_variable(SubprocessSpec& child, std::string_view name) {
   const auto found = std::ranges::find_if(child.environment, [&](const std::string& entry) {
@@ -59,13 +66,11 @@ std::string* find_option(SubprocessSpec& child, std::string_view name) {
 void restrict_environment(const ServiceInstance& service, const Endpoints& endpoints,
                           SubprocessSpec& child) {
   child.inherit_environment = false;
+  // An unknown variable, such as a misnamed Stripe option, may hold a secret.
+  const std::vector<std::string> unknown = configuration::unknown_variables(environ);
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry, name = text.substr(0, text.find('='));
-    if (std::ranges::count(kWithheldVariables, name) > 0) continue;
-    // `up` has validated its own options of these names, and gives each secret to one service.
-    if (name.starts_with("BOOKSTORE_STRIPE_") || name.starts_with("BOOKSTORE_SMTP_") ||
-        name == "BOOKSTORE_PAYMENT_PROVIDER" || name == "BOOKSTORE_SHOP_SETTINGS")
-      continue;
+    if (is_withheld(name) || std::ranges::count(unknown, name) > 0) continue;
     const bool is_owner_password =
         name == "PGPASSWORD" || name == "BOOKSTORE_DATABASE_PASSWORD_FILE";
     if (is_owner_password && !endpoints.service_databases.empty()) continue;
@@ -81,12 +86,11 @@ void restrict_environment(const ServiceInstance& service, const Endpoints& endpo
 // Replaces the owner's secret files with copies in the service's own `folder`. The originals may be
 // anywhere, so their owner and mode are left unchanged.
 absl::Status copy_secret_files(const fs::path& folder, SubprocessSpec& child) {
-  for (const std::string name : {"stripe-secret-key-file", "stripe-webhook-secret-file",
-                                 "smtp-password-file", "smtp-ca-file"}) {
-    std::string* const path = find_option(child, "--" + name);
-    if (path == nullptr) continue;
+  for (const auto& option : configuration::option_table()) {
+    std::string* const path = find_option(child, absl::StrCat("--", option.name));
+    if (path == nullptr || !option.has(configuration::kPrivateCopy)) continue;
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string secret, base::read_file(*path));
-    *path = folder / name;
+    *path = folder / option.name;
     BOOKSTORE_RETURN_IF_ERROR(base::write_file(*path, secret, {.mode = 0600, .durable = false}));
   }
   return absl::OkStatus();
@@ -236,6 +240,19 @@ std::vector<std::string*> path_variables(const ServiceInstance& service, Subproc
   return variables;
 }
 
+// Returns the arguments of `child` that hold a path outside the service's own folder.
+std::vector<std::string*> path_arguments(SubprocessSpec& child) {
+  std::vector<std::string*> paths = {&child.argv[0], find_option(child, "--pages"),
+                                     find_option(child, "--multilingual-model")};
+  for (const auto& option : configuration::option_table()) {
+    if (option.belongs_to(configuration::kUp) && option.type.is_path() &&
+        !option.has(configuration::kPrivateCopy))
+      paths.push_back(find_option(child, absl::StrCat("--", option.name)));
+  }
+  std::erase(paths, nullptr);
+  return paths;
+}
+
 }  // namespace
 
 Isolation::Isolation(StateDir state, fs::path runtime, const base::Clock& clock)
@@ -297,13 +314,8 @@ absl::Status Isolation::run_as_own_user(const ServiceInstance& service, const En
     BOOKSTORE_RETURN_IF_ERROR(make_reachable(user, path, child.inherited_descriptors));
     variable->replace(variable->find('=') + 1, std::string::npos, path);
   }
-  for (std::string* path :
-       {&child.argv[0], find_option(child, "--pages"), find_option(child, "--failure-policy"),
-        find_option(child, "--shop-settings"), find_option(child, "--templates"),
-        find_option(child, "--previous-model"), find_option(child, "--multilingual-model")}) {
-    if (path != nullptr)
-      BOOKSTORE_RETURN_IF_ERROR(make_reachable(user, *path, child.inherited_descriptors));
-  }
+  for (std::string* path : path_arguments(child))
+    BOOKSTORE_RETURN_IF_ERROR(make_reachable(user, *path, child.inherited_descriptors));
   for (const std::string& name : databases)
     BOOKSTORE_RETURN_IF_ERROR(check_database(user, value(name.c_str()), child, clock_));
   child.user = user;

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "configuration/option_table.h"
 #include "platform/service_specs.h"
 #include "platform/state/state_dir.h"
 
@@ -36,7 +37,7 @@ Endpoints make_endpoints(int orchestrators) {
 }
 
 TEST_F(EndpointsFile, WriteThenReadRoundTrips) {
-  for (const int orchestrators : {1, 2, kOrchestratorsMax}) {
+  for (const int orchestrators : {1, 2, configuration::kOrchestratorsMax}) {
     const Endpoints written = make_endpoints(orchestrators);
     ASSERT_TRUE(write_endpoints(path_, written).ok());
     const auto read = read_endpoints(path_);

@@ -21,7 +21,9 @@ void add_service(rpc::Server& server, Vault& vault, Payments& payments,
 struct IntentCallLimits {
   // Threads for Authorise. Its background calls have a quarter as many of their own.
   size_t threads = 32;
-  // Of each of the two. RegisterPaymentMethod has no queue, and this many more threads.
+  // How many Authorise calls may wait for a thread. Background calls have a separate queue of the
+  // same size. RegisterPaymentMethod never queues, because a checkout waits for it; it runs on up
+  // to `threads + queue_capacity` threads instead.
   size_t queue_capacity = 256;
 };
 // Registers RegisterPaymentMethod and Authorise. They run on threads of their own, so that a slow

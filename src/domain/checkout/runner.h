@@ -81,7 +81,7 @@ class Runner {
     // If more orders than this await their payment, in all orchestrators together, the oldest
     // expire early. Rejecting new ones instead would let abandoned challenges close the shop.
     int64_t awaiting_payments_max = 2'000;
-    // Pause between rounds of LeaseRecovery, and of an idle PaymentWorker.
+    // Pause between the polls of an idle LeaseRecovery or PaymentWorker.
     base::DurationMs recovery_interval_ms = 1'000;
     // How long cleanup waits for more outcomes to fill a batch. A batch costs two calls per
     // checker, which from 20 orders per second is at most one call per ten orders.

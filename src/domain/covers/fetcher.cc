@@ -27,33 +27,27 @@ absl::StatusOr<ImageInfo> validate_image(std::string_view bytes) {
 
 Fetcher::Fetcher(postgres::Pool& pool, const base::Clock& clock, DownloadPolicy policy)
     : store_(pool), clock_(clock), policy_(std::move(policy)) {
-  for (base::PeriodicTask& task : tasks_) {
-    task.start({.thread_name = "covers"},
-               [this](std::stop_token) { return fetch_next() ? 0 : kPollIntervalMs; });
-  }
+  leases_.start({.thread_name = "covers"}, [this] { return claim_next(); });
 }
 
-Fetcher::~Fetcher() {
-  // Stops all tasks before any is joined, so that none starts another download in the meantime.
-  for (base::PeriodicTask& task : tasks_) task.request_stop();
+base::DurationMs Fetcher::claim_next() {
+  if (leases_.free_threads() == 0) return kPollIntervalMs;
+  const auto claimed = store_.claim(base::Deadline::after(clock_, kDatabaseTimeoutMs));
+  if (!claimed.ok() || !claimed->has_value()) return kPollIntervalMs;  // The pool logs outages.
+  leases_.dispatch([this, job = **claimed] {
+    fetch(job);
+    return 0;
+  });
+  return 0;
 }
 
-bool Fetcher::fetch_next() {
-  const auto database_deadline = [this] {
-    return base::Deadline::after(clock_, kDatabaseTimeoutMs);
-  };
-  const auto job = store_.claim(database_deadline());
-  if (!job.ok() || !job->has_value()) return false;  // Database outages are logged elsewhere.
-  auto bytes = download((*job)->url, policy_);
+void Fetcher::fetch(const DownloadJob& job) {
+  auto bytes = download(job.url, policy_);
   const auto image =
       bytes.ok() ? validate_image(*bytes) : absl::StatusOr<ImageInfo>(bytes.status());
-  if (image.ok()) {
-    // If the write fails, the claim expires and the download is retried.
-    store_.save(**job, *image, *bytes, database_deadline()).IgnoreError();
-  } else {
-    handle_failure(**job, image.status());
-  }
-  return true;
+  if (!image.ok()) return handle_failure(job, image.status());
+  // If the write fails, the claim expires and the download is retried.
+  store_.save(job, *image, *bytes, base::Deadline::after(clock_, kDatabaseTimeoutMs)).IgnoreError();
 }
 
 void Fetcher::handle_failure(const DownloadJob& job, const absl::Status& error) {

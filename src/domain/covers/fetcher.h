@@ -1,8 +1,6 @@
 #pragma once
 
-#include <array>
-
-#include "base/concurrency/periodic_task.h"
+#include "base/concurrency/lease_worker.h"
 #include "covers/download.h"
 #include "covers/store.h"
 
@@ -15,25 +13,22 @@ namespace bookstore::covers {
 // may run a Fetcher concurrently.
 class Fetcher {
  public:
-  // Starts the threads. `pool` and `clock` must outlive this object.
+  // Starts to poll. `pool` and `clock` must outlive this object. The destructor waits for the
+  // downloads in flight, each for at most `policy.timeout_ms` plus two database calls of 5 s.
   Fetcher(postgres::Pool& pool, const base::Clock& clock, DownloadPolicy policy);
-  // Waits for the downloads in flight, each for at most `policy.timeout_ms` plus two database calls
-  // of 5 s.
-  ~Fetcher();
-  Fetcher(const Fetcher&) = delete;
-  Fetcher& operator=(const Fetcher&) = delete;
 
  private:
   static constexpr size_t kThreads = 4;
 
-  // Processes one pending download. Returns false if none is due or the database is unavailable.
-  bool fetch_next();
+  // Starts one pending download. Returns the delay until its next call.
+  base::DurationMs claim_next();
+  void fetch(const DownloadJob& job);
   void handle_failure(const DownloadJob& job, const absl::Status& error);
 
   Store store_;
   const base::Clock& clock_;
   const DownloadPolicy policy_;
-  std::array<base::PeriodicTask, kThreads> tasks_;
+  base::LeaseWorker leases_{{{"cover-download", kThreads}}};
 };
 
 }  // namespace bookstore::covers

@@ -58,7 +58,7 @@ class PaymentWorker::Step {
         const bool due, orders::reschedule_payment(context_.services.pool, order_,
                                                    orders::payment_poll_delay_ms(order_.calls),
                                                    urgent, worker_.database_deadline()));
-    if (due) worker_.wake();
+    if (due) worker_.leases_.wake();
     return absl::OkStatus();
   }
 
@@ -84,24 +84,12 @@ class PaymentWorker::Step {
   orders::PaymentDecision reached_;
 };
 
-PaymentWorker::~PaymentWorker() {
-  task_.stop();
-  // Their tasks call task_.wake().
-  for (base::WorkerPool* threads : {&requests_, &checks_, &woken_.threads, &polls_.threads})
-    threads->stop();
-}
-
 void PaymentWorker::start() {
-  task_.start({.thread_name = "payments"}, [this](std::stop_token) {
+  leases_.start({.thread_name = "payments"}, [this] {
     lease_due_orders();
     if (context_.services.clock.steady_ms() >= trim_at_ms_) trim_backlog();
     return context_.config.recovery_interval_ms;
   });
-  started_ = true;
-}
-
-void PaymentWorker::wake() {
-  if (started_) task_.wake();
 }
 
 void PaymentWorker::run_first_step(const orders::AwaitingOrder& order, const Request& request) {
@@ -110,25 +98,24 @@ void PaymentWorker::run_first_step(const orders::AwaitingOrder& order, const Req
   record_status("advance", orders::reschedule_payment(context_.services.pool, order, /*delay_ms=*/0,
                                                       /*urgent=*/true, database_deadline())
                                .status());
-  wake();
+  leases_.wake();
 }
 
 void PaymentWorker::lease_due_orders() {
   const base::DurationMs lease_ms =
       std::min(authorise_timeout_ms(context_) + kLeaseMarginMs, orders::kLeaseMaxMs);
-  auto leased = orders::lease_awaiting_orders(context_.services.pool, woken_.free(), polls_.free(),
-                                              lease_ms, database_deadline());
+  auto leased =
+      orders::lease_awaiting_orders(context_.services.pool, leases_.free_threads(kWokenLane),
+                                    leases_.free_threads(kPollLane), lease_ms, database_deadline());
   record_status("lease", leased.status());
   if (!leased.ok()) return;
   for (orders::AwaitingOrder& due : *leased) {
-    Lane& lane = due.wakeups > 0 ? woken_ : polls_;
-    ++lane.leased;
-    const bool taken = lane.threads.try_submit([this, &lane, order = std::move(due)] {
+    const size_t lane = due.wakeups > 0 ? kWokenLane : kPollLane;
+    auto process = [this, order = std::move(due)] {
       Step(*this, order, std::nullopt).run();
-      --lane.leased;
-      task_.wake();
-    });
-    if (!taken) --lane.leased;
+      return 0;
+    };
+    leases_.dispatch(std::move(process), lane);
   }
 }
 
@@ -146,7 +133,7 @@ void PaymentWorker::trim_backlog() {
 absl::Status PaymentWorker::mark_due(const base::OrderId& order_id, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const bool marked,
                              orders::mark_payment_due(context_.services.pool, order_id, deadline));
-  if (marked) wake();
+  if (marked) leases_.wake();
   return absl::OkStatus();
 }
 

@@ -1,10 +1,9 @@
 #pragma once
 
-#include <atomic>
 #include <functional>
 
 #include "absl/status/statusor.h"
-#include "base/concurrency/periodic_task.h"
+#include "base/concurrency/lease_worker.h"
 #include "base/concurrency/worker_pool.h"
 #include "checkout/context.h"
 #include "checkout/payment/payment_check.h"
@@ -27,7 +26,7 @@ class PaymentWorker {
   // `context` must outlive this object. The destructor waits for the calls in flight, which all
   // have timeouts.
   explicit PaymentWorker(Context& context) : context_(context) {}
-  ~PaymentWorker();
+  ~PaymentWorker() { leases_.stop(); }
 
   // Begins to lease orders. Call at most once.
   void start();
@@ -43,7 +42,7 @@ class PaymentWorker {
   void run_first_step(const orders::AwaitingOrder& order, const Request& request);
 
   size_t requests_in_progress() const { return requests_.busy(); }
-  size_t woken_in_progress() const { return woken_.leased; }
+  size_t woken_in_progress() const { return leases_.in_progress(kWokenLane); }
 
   // See the methods of Runner.
   absl::Status mark_due(const base::OrderId& order_id, base::Deadline deadline);
@@ -51,18 +50,10 @@ class PaymentWorker {
   absl::StatusOr<bool> cancel(const base::OrderId& order_id, base::Deadline deadline);
 
  private:
-  // Threads, and the number of leased orders that they have yet to finish.
-  struct Lane {
-    Lane(std::string name, size_t size) : threads(std::move(name), size, size) {}
-    size_t free() const { return threads.max_threads() - leased; }
-
-    std::atomic<size_t> leased{0};
-    base::WorkerPool threads;
-  };
+  static constexpr size_t kWokenLane = 0, kPollLane = 1;
 
   class Step;
 
-  void wake();
   void lease_due_orders();
   void trim_backlog();
   absl::StatusOr<PaymentCheckResult> run_check(const PaymentCheck& request,
@@ -71,13 +62,11 @@ class PaymentWorker {
   void record_status(const char* step, const absl::Status& status) const;
 
   Context& context_;
-  std::atomic<bool> started_{false};
-  base::SteadyMs trim_at_ms_ = 0;  // Used only by the task's thread.
+  base::SteadyMs trim_at_ms_ = 0;  // Used only by the polling thread.
+  // Declared before the pools, because their tasks wake it.
+  base::LeaseWorker leases_{{{"payment-woken", kWokenThreads}, {"payment-poll", kPollThreads}}};
   base::WorkerPool requests_{"payment-request", kRequestThreads, 0};
-  Lane woken_{"payment-woken", kWokenThreads};
-  Lane polls_{"payment-poll", kPollThreads};
   base::WorkerPool checks_{"payment-check", kCheckThreads, 0};
-  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::checkout

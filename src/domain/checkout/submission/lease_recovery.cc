@@ -1,9 +1,5 @@
 #include "checkout/submission/lease_recovery.h"
 
-#include <atomic>
-#include <utility>
-
-#include "base/concurrency/worker_pool.h"
 #include "base/status.h"
 #include "checkout/submission/review.h"
 #include "checkout/submission/submit.h"
@@ -14,8 +10,11 @@
 namespace bookstore::checkout {
 namespace {
 
-constexpr size_t kOrdersPerRoundMax = 32;
-constexpr int kRoundsPerSweep = 30;
+constexpr size_t kTakeoverThreads = 32;
+// After a Submit succeeds, so that one statement takes over several orders.
+constexpr base::DurationMs kTakeoverLingerMs = 10;
+constexpr int kIntervalsPerSweep = 30;
+constexpr size_t kOverdueReviewsMax = 32;
 constexpr size_t kSweepMax = 1'000;
 // How long each sweep pauses after the database clock jumps forward: the timeout of an abandoned
 // order, and longer for reviews, which have four days.
@@ -36,35 +35,34 @@ postgres::OutageLog& sweep_outages() {
 
 }  // namespace
 
-LeaseRecovery::LeaseRecovery(Context& context) : context_(context) {
-  task_.start({.initial_delay_ms = context_.config.recovery_interval_ms},
-              [this, round = int64_t{0}](std::stop_token stop) mutable {
-                // Every order that was authorised during an outage of the executor waits here.
-                for (bool more = true; more && !stop.stop_requested();) more = take_over_expired();
-                if (round++ % kRoundsPerSweep == 0) sweep();
-                return context_.config.recovery_interval_ms;
-              });
+LeaseRecovery::LeaseRecovery(Context& context)
+    : context_(context), leases_({{"takeover", kTakeoverThreads}}) {
+  leases_.start({.initial_delay_ms = context_.config.recovery_interval_ms}, [this] {
+    if (leases_.free_threads() > 0) take_over_expired();
+    if (context_.services.clock.steady_ms() >= sweep_at_ms_) sweep();
+    return context_.config.recovery_interval_ms;
+  });
 }
 
-bool LeaseRecovery::take_over_expired() {
+void LeaseRecovery::take_over_expired() {
   const auto taken = context_.services.orders.take_over_expired(
-      kOrdersPerRoundMax, context_.config.lease_ms, context_.accept_before_ms(),
+      leases_.free_threads(), context_.config.lease_ms, context_.accept_before_ms(),
       base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs));
   takeover_outages().record("", taken.status(), context_.services.clock.steady_ms());
-  if (!taken.ok()) return false;
-  std::atomic<size_t> submitted = 0;
-  base::WorkerPool submissions("takeover", kOrdersPerRoundMax, 0);
+  if (!taken.ok()) return;
   for (const orders::TakenOverOrder& order : *taken) {
-    // If no thread is free, the new lease expires and the order is taken over again.
-    if (!submissions.try_submit([&] { submitted += resubmit_and_record(context_, order); })) break;
-    count_taken_over(context_, order.order_id, order.attempt, "sweep");
+    leases_.dispatch([this, order] {
+      count_taken_over(context_, order.order_id, order.attempt, "sweep");
+      // Every order that was authorised during an outage of the executor is due. Only a success
+      // causes an early poll, so that they are taken over quickly, but not during the outage.
+      return resubmit_and_record(context_, order) ? kTakeoverLingerMs : base::PeriodicTask::kNever;
+    });
   }
-  // Waits for all submissions, so no more orders are taken over while the executor is unresponsive.
-  submissions.stop();
-  return submitted == kOrdersPerRoundMax;
 }
 
 void LeaseRecovery::sweep() {
+  sweep_at_ms_ = context_.services.clock.steady_ms() +
+                 kIntervalsPerSweep * context_.config.recovery_interval_ms;
   const auto deadline = base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs);
   orders::Store& orders = context_.services.orders;
   const auto record_status = [this](const char* step, const absl::Status& status) {
@@ -78,7 +76,7 @@ void LeaseRecovery::sweep() {
   if (since_jump_ms < kAbandonedSweepPauseMs) return;
   record_status("abandoned", orders.reject_abandoned(kSweepMax, deadline).status());
   if (since_jump_ms < kReviewSweepPauseMs) return;
-  record_status("overdue", decline_overdue(context_, kOrdersPerRoundMax, deadline).status());
+  record_status("overdue", decline_overdue(context_, kOverdueReviewsMax, deadline).status());
   record_status("card_attempts", orders::delete_old_card_attempts(
                                      context_.services.pool, (*now)[0].int64("now_ms"), deadline));
 }

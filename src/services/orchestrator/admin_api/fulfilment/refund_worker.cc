@@ -98,13 +98,8 @@ absl::StatusOr<fulfilment::Record> sync_refunds(const RouteContext& context,
 
 RefundWorker::RefundWorker(const RouteContext& context) : context_(context) {
   // The pool logs a database outage.
-  task_.start({.thread_name = "refunds"},
-              [this](std::stop_token) { return lease_due_orders().value_or(kRefundOutageMs); });
-}
-
-RefundWorker::~RefundWorker() {
-  task_.stop();
-  threads_.stop();  // Its tasks call task_.wake().
+  leases_.start({.thread_name = "refunds"},
+                [this] { return lease_due_orders().value_or(kRefundOutageMs); });
 }
 
 absl::StatusOr<base::DurationMs> RefundWorker::lease_due_orders() {
@@ -116,18 +111,15 @@ absl::StatusOr<base::DurationMs> RefundWorker::lease_due_orders() {
   }
   const base::DurationMs next_ms = summary.next_sync_ms.value_or(kRefundIdleMs);
   if (next_ms > 0) return std::min(next_ms, kRefundIdleMs);
-  if (leased_ == kThreads) return kRefundIdleMs;  // The next thread that ends wakes the task.
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      auto leases, fulfilment::lease_due_syncs(context_.pool, kThreads - leased_, kRefundLeaseMs,
-                                               database_deadline()));
+  if (leases_.free_threads() == 0) return kRefundIdleMs;  // The end of a sync causes a poll.
+  BOOKSTORE_ASSIGN_OR_RETURN(auto leases,
+                             fulfilment::lease_due_syncs(context_.pool, leases_.free_threads(),
+                                                         kRefundLeaseMs, database_deadline()));
   for (fulfilment::SyncLease& due : leases) {
-    ++leased_;
-    const bool taken = threads_.try_submit([this, lease = std::move(due)] {
+    leases_.dispatch([this, lease = std::move(due)] {
       run_lease(lease);
-      --leased_;
-      task_.wake(kRefundLingerMs);
+      return kRefundLingerMs;
     });
-    if (!taken) --leased_;
   }
   return fulfilment::sync_retry_delay_ms(0);
 }

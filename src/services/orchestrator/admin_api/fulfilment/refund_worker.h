@@ -5,8 +5,7 @@
 #include <mutex>
 
 #include "absl/status/statusor.h"
-#include "base/concurrency/periodic_task.h"
-#include "base/concurrency/worker_pool.h"
+#include "base/concurrency/lease_worker.h"
 #include "fulfilment/refund_sync.h"
 #include "orchestrator/route_context.h"
 #include "telemetry/metrics.h"
@@ -28,10 +27,9 @@ class RefundWorker {
 
   // Starts the worker. `context` must outlive it. The destructor waits for the calls in flight.
   explicit RefundWorker(const RouteContext& context);
-  ~RefundWorker();
 
   // Looks for due orders now. Does not block.
-  void wake() { task_.wake(); }
+  void wake() { leases_.wake(); }
   // `metrics` must not be rendered after this object is destroyed.
   void export_metrics(telemetry::Registry& metrics) const;
 
@@ -43,12 +41,10 @@ class RefundWorker {
   base::Deadline database_deadline() const;
 
   const RouteContext& context_;
-  std::atomic<size_t> leased_{0};
   std::atomic<uint64_t> syncs_{0}, failures_{0};
   mutable std::mutex mutex_;  // Guards summary_.
   fulfilment::RefundSummary summary_;
-  base::WorkerPool threads_{"refund-sync", kThreads, kThreads};
-  base::PeriodicTask task_;
+  base::LeaseWorker leases_{{{"refund-sync", kThreads}}};
 };
 
 }  // namespace bookstore::orchestrator

@@ -89,7 +89,7 @@ int main(int argc, char** argv) {
   };
   if (!process.wait_until("schema", check_schema)) return 0;
   orchestrator::Backends backends(options, keys, *admin_token, process.readiness(), process.clock(),
-                                  process.random());
+                                  process.random(), process.metrics());
   if (const auto status = orchestrator::check_platform_key(backends.pool, *keys.current());
       !status.ok())
     return process.fail(status);

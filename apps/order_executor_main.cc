@@ -68,7 +68,7 @@ int run(int argc, char** argv) {
       [&](const auto& batch, auto deadline) {
         return store.project(batch, deadline, known_projected_index.load());
       },
-      process.clock());
+      process.clock(), process.metrics());
   orders::ForcedBreakers breaker_overrides(pool, resilience::ActivePolicy::of_process());
   breaker_overrides.start_polling();
   order_executor::RpcParticipants::Config participants_config{

@@ -15,6 +15,7 @@
 #include "payment/stripe/stripe_options.h"
 #include "payment/stripe/stripe_provider.h"
 #include "payment/vault.h"
+#include "payment/vault_sweeper.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
 #include "process/database_options.h"
@@ -85,7 +86,7 @@ int run(int argc, char** argv) {
       absl::IsFailedPrecondition(status))
     return process.fail(status);
   payment::Vault vault(pool, *provider, process.random(), "payment");
-  payment::VaultSweeper sweeper(pool, {});
+  payment::VaultSweeper sweeper(pool, {}, process.metrics());
   // The previous process may have exited before its sweep. Otherwise, a process that restarts more
   // often than the sweep interval would never delete a card. The next sweep reports a failure.
   sweeper.sweep(base::Deadline::after(process.clock(), kFirstSweepTimeoutMs)).IgnoreError();
@@ -108,7 +109,7 @@ int run(int argc, char** argv) {
   payment::add_refund_methods(server, refunds, sandbox_refunds, process.clock());
   payment::add_resolve_method(server, resolver);
   payment::add_recovery_methods(server, *ledger, payments);
-  payment::add_metrics(process.metrics(), payments, sweeper);
+  payment::add_metrics(process.metrics(), payments);
   intent_sweeper.export_metrics(process.metrics());
   server.export_metrics(process.metrics());
 

@@ -87,6 +87,7 @@ int orchestrate(const Options& options) {
   const std::vector<std::string> addresses = absl::StrSplit(options.addresses, ',');
   const base::SystemClock clock;
   base::SystemRandom random;
+  telemetry::Registry metrics;
   postgres::Pool pool({options.database, 12}, clock);
   orders::Store orders(pool);
   orders::HistoryWriter histories({}, pool);
@@ -112,7 +113,8 @@ int orchestrate(const Options& options) {
                                    .platform_key = key,
                                    .threads = threads,
                                    .clock = clock,
-                                   .random = random});
+                                   .random = random,
+                                   .metrics = metrics});
   runner.start_workers();
   std::mutex mutex;
   std::condition_variable ended;

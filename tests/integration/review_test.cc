@@ -103,7 +103,8 @@ TEST_F(Review, DeclinedOrderIsNotChargedAndWakesLongPoll) {
   EXPECT_EQ(polled_status, "rejected");
   EXPECT_EQ(wait_for_outcome(id), "rejected review_declined");
   EXPECT_EQ(captures(id), 0);
-  payment::VaultSweeper sweeper(platform().pool(), {});
+  telemetry::Registry metrics;
+  payment::VaultSweeper sweeper(platform().pool(), {}, metrics);
   const auto swept = sweeper.sweep(within(20'000));
   ASSERT_TRUE(swept.ok()) << swept.status();
   EXPECT_EQ(cards_of(id), 0) << "the sweeper should erase the card of a declined order";

@@ -11,7 +11,7 @@ bookstore_test(NAME checkout_core_test LABELS fast pure DEPS checkout_core EXTER
 
 bookstore_library(NAME checkout LAYER 4
   HDRS checkout.h quote.h validation/step_runner.h cleanup/worker.h validation/client_address.h validation/decline_reports.h idempotency/status_by_key.h idempotency/recovery_secret.h idempotency/hmac_keys.h idempotency/key_and_price_lookup.h outcome.h cleanup/trigger.h submission/review.h
-       runner.h context.h validation/step_messages.h submission/submit.h api/suggestion_json.h submission/lease_recovery.h
+       runner.h context.h counters.h validation/step_messages.h submission/submit.h api/suggestion_json.h submission/lease_recovery.h
        payment/authorise.h payment/card_facts.h payment/payment_check.h payment/payment_worker.h payment/register_method.h
   SRCS payment/authorise.cc payment/payment_worker.cc payment/register_method.cc validation/card_validation.cc
        checkout.cc quote.cc validation/step_runner.cc cleanup/worker.cc validation/client_address.cc validation/decline_reports.cc idempotency/status_by_key.cc idempotency/recovery_secret.cc idempotency/hmac_keys.cc idempotency/key_and_price_lookup.cc outcome.cc submission/review.cc

@@ -76,7 +76,7 @@ TEST_F(CheckerFailoverTest, OrderSticksToItsInitInstanceAndLoadIsSpread) {
     }
     EXPECT_THAT(used, SizeIs(2)) << service;
   }
-  EXPECT_EQ(platform_->runner.counters().checker_restarts, 0u);
+  EXPECT_EQ(platform_->runner.counters().checker_restarts.value(), 0u);
 }
 
 // The first instance that receives a billing check or a score request fails from then on.
@@ -108,12 +108,12 @@ TEST_F(CheckerFailoverTest, StepsRestartOnOtherInstanceAfterFailure) {
   EXPECT_EQ(response.status, 202) << response.body;
   EXPECT_EQ(text(parse(response), "status"), "accepted");
   EXPECT_THAT(response.body, testing::HasSubstr(R"("degraded":[])"));
-  EXPECT_EQ(platform_->runner.counters().checker_restarts, 2u);
+  EXPECT_EQ(platform_->runner.counters().checker_restarts.value(), 2u);
   EXPECT_THAT(instances_in_row(), SizeIs(5))
       << "2 verification, 2 fraud and 1 suggestions instance";
   platform_->runner.start_workers();
   const auto wait_deadline = deadline();
-  while (platform_->runner.counters().cleaned_up == 0)
+  while (platform_->runner.counters().cleaned_up.value() == 0)
     ASSERT_FALSE(wait_deadline.passed(platform_->clock));
   EXPECT_EQ(count("orders.cleanup_pending"), 0);
 }
@@ -140,7 +140,7 @@ TEST_F(CheckerFailoverTest, UnresponsiveInstanceCostsOneCallTimeout) {
     };
   });
   EXPECT_EQ(checkout().status, 202);
-  EXPECT_EQ(platform_->runner.counters().checker_restarts, 1u);
+  EXPECT_EQ(platform_->runner.counters().checker_restarts.value(), 1u);
   release.count_down();
   platform_.reset();  // The latch must outlive the handlers.
   resilience::ActivePolicy::of_process().use({});
@@ -171,9 +171,9 @@ TEST_F(CheckerFailoverTest, DeclineIsReportedToAllFraudInstances) {
   ASSERT_EQ(checkout(declined).status, 422);
   received.wait();
   const auto wait_deadline = deadline();
-  while (platform_->runner.decline_reports().sent == 0)
+  while (platform_->runner.counters().decline_reports_sent.value() == 0)
     ASSERT_FALSE(wait_deadline.passed(platform_->clock));
-  EXPECT_EQ(platform_->runner.decline_reports().sent, 1u);
+  EXPECT_EQ(platform_->runner.counters().decline_reports_sent.value(), 1u);
 }
 
 }  // namespace

@@ -312,8 +312,8 @@ Problem Checkout::problem(std::string_view code) const {
 
 Response Checkout::error_response(std::string_view code, std::string detail,
                                   base::DurationMs retry_after_ms) {
-  if (code == "overloaded") ++context_.counters.shed;
-  if (code == "outcome_unknown") ++context_.counters.unknown;
+  if (code == "overloaded") context_.counters.shed.increment();
+  if (code == "outcome_unknown") context_.counters.unknown.increment();
   Problem error = problem(code);
   error.detail = std::move(detail);
   error.retry_after_ms = std::max(error.retry_after_ms, retry_after_ms);
@@ -351,20 +351,21 @@ Response Checkout::finalize(Response response) {
   if (awaiting_order_) return response;  // respond_after_payment() ends the request.
   span_.set(telemetry::kOrderIdAttribute, order_id_);
   span_.end();
-  Runner::Counters& counters = context_.counters;
+  const Counters& counters = context_.counters;
   if (replayed_) {
-    ++counters.replayed;
+    counters.replayed.increment();
   } else if (response.status == 503) {
-    ++counters.unavailable;
+    counters.unavailable.increment();
   } else if (!leased_) {
-    ++counters.rejected_early;
+    counters.rejected_early.increment();
   } else if (response.status != 202 || shown_order_.state == orders::State::kRejected) {
-    ++counters.rejected;
+    counters.rejected.increment();
   } else if (shown_order_.state == orders::State::kAccepted) {
-    ++counters.accepted;
+    counters.accepted.increment();
   } else {
-    ++(shown_order_.state == orders::State::kInReview ? counters.in_review
-                                                      : counters.awaiting_payment);
+    (shown_order_.state == orders::State::kInReview ? counters.in_review
+                                                    : counters.awaiting_payment)
+        .increment();
   }
   return response;
 }

@@ -29,7 +29,7 @@ struct Context {
         keys(services.platform_key),
         customer_tokens(services.platform_key),
         lookups(services.pool),
-        decline_reports(services.fraud, services.clock) {}
+        decline_reports(services.fraud, services.clock, counters) {}
 
   // Returns the time until which the executor (the Raft cluster that executes orders) may accept an
   // order submitted now, in cluster time. Falls back to the local clock if no leader
@@ -41,14 +41,13 @@ struct Context {
 
   const Runner::Config config;
   const Runner::Services services;
+  const Counters counters{services.metrics};
   const HmacKeys keys;
   const crypto::CustomerTokens customer_tokens;
   KeyAndPriceLookup lookups;
   DeclineReports decline_reports;
   MissingAddressWarning missing_addresses{services.clock};
-  shop::VoucherAttempts voucher_attempts{services.clock};
-
-  Runner::Counters counters;
+  shop::VoucherAttempts voucher_attempts{services.clock, services.metrics};
   CleanupTrigger cleanup_trigger;
 };
 

@@ -1,6 +1,7 @@
 #include "checkout/runner.h"
 
 #include <algorithm>
+#include <atomic>
 #include <fstream>
 #include <mutex>
 #include <optional>
@@ -62,7 +63,7 @@ class Runner::Impl {
   Impl(Config config, Services services)
       : context_(std::move(config), services),
         admission_(admission_config(services.threads.max_threads(), context_.config.request_ms)) {
-    context_.counters.concurrency_limit = static_cast<uint64_t>(admission_.limit());
+    context_.counters.concurrency_limit.set(static_cast<double>(admission_.limit()));
     // The lease must not expire while its request is still running.
     BOOKSTORE_CHECK(context_.config.lease_ms > context_.config.request_ms, "lease ",
                     context_.config.lease_ms, " request ", context_.config.request_ms);
@@ -77,16 +78,16 @@ class Runner::Impl {
 
   std::optional<Response> shed(std::string_view traceparent) {
     if (const std::lock_guard lock(mutex_); !admission_.try_shed(now_ms())) return std::nullopt;
-    ++context_.counters.started;
-    ++context_.counters.unavailable;
-    ++context_.counters.shed;
+    context_.counters.started.increment();
+    context_.counters.unavailable.increment();
+    context_.counters.shed.increment();
     warn_of_overload();
     return problem_response(make_problem("overloaded", "", telemetry::trace_id(traceparent)));
   }
 
   void run(CheckoutRequest request, RequestContext request_context,
            std::function<void(Response)> done) {
-    ++context_.counters.started;
+    context_.counters.started.increment();
     start(arrive(
         {std::make_shared<Checkout>(context_, std::move(request), std::move(request_context)),
          std::move(done)}));
@@ -122,8 +123,6 @@ class Runner::Impl {
 
   base::HealthIssue client_address_warning() const { return context_.missing_addresses.issue(); }
   const Counters& counters() const { return context_.counters; }
-  DeclineReports::Counters decline_reports() const { return context_.decline_reports.counters(); }
-  const shop::VoucherAttempts& voucher_attempts() const { return context_.voucher_attempts; }
 
  private:
   base::WorkerPool& threads() { return context_.services.threads; }
@@ -206,7 +205,7 @@ class Runner::Impl {
     admission_.set_ceiling(cpu_limit_.slots(backlog(), now_ms()));
     Admission::Decision turn = change();
     cpu_limited_ = admission_.at_ceiling();
-    context_.counters.concurrency_limit = static_cast<uint64_t>(admission_.limit());
+    context_.counters.concurrency_limit.set(static_cast<double>(admission_.limit()));
     lock.unlock();
     for (const PendingCheckout& rejected : turn.rejected) reject_overloaded(rejected);
     return std::move(turn.run);
@@ -221,7 +220,8 @@ class Runner::Impl {
     warn_until_ms_ = now_ms() + kOverloadWarningMs;
     telemetry::Throttle("checkouts_shed", "", 1'000)
         .log(telemetry::Level::kWarning,
-             {{"max", std::to_string(context_.counters.concurrency_limit)}});
+             {{"max",
+               std::to_string(static_cast<int64_t>(context_.counters.concurrency_limit.value()))}});
   }
 
   base::SteadyMs now_ms() const { return context_.services.clock.steady_ms(); }
@@ -291,16 +291,8 @@ base::HealthIssue Runner::client_address_warning() const {
   return impl_->client_address_warning();
 }
 
-const Runner::Counters& Runner::counters() const {
+const Counters& Runner::counters() const {
   return impl_->counters();
-}
-
-const shop::VoucherAttempts::Counters& Runner::voucher_attempts() const {
-  return impl_->voucher_attempts().counters();
-}
-
-DeclineReports::Counters Runner::decline_reports() const {
-  return impl_->decline_reports();
 }
 
 }  // namespace bookstore::checkout

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -14,12 +13,11 @@
 #include "base/health_issue.h"
 #include "base/random.h"
 #include "checkout/api/request.h"
+#include "checkout/counters.h"
 #include "checkout/payment/payment_check.h"
-#include "checkout/validation/decline_reports.h"
 #include "resilience/failure_policy.h"
 #include "shop/payment_provider.h"
 #include "shop/settings/active_settings.h"
-#include "shop/vouchers/voucher_attempts.h"
 
 namespace bookstore::postgres {
 class Pool;
@@ -107,27 +105,7 @@ class Runner {
     base::WorkerPool& threads;
     const base::Clock& clock;
     base::Random& random;
-  };
-  // Exported as metrics by the orchestrator. Each finished checkout counts in exactly one of:
-  // - `replayed`: it returned the stored response of an earlier request with the same key;
-  // - `unavailable`: any other 503, including those in `shed` (overload) and `unknown`
-  //   (`outcome_unknown`);
-  // - `rejected_early`, `rejected`: another error, before or after it acquired an order's lease;
-  // - `accepted`, `in_review`, `awaiting_payment` (which includes `submitting`): 202.
-  // `checker_restarts` counts repetitions of a checker's steps for one order, not process restarts.
-  struct Counters {
-    std::atomic<uint64_t> concurrency_limit{
-        0};  // Gauge: the current limit on concurrent checkouts.
-    std::atomic<uint64_t> started{0}, accepted{0}, in_review{0}, rejected{0}, replayed{0},
-        rejected_early{0}, unavailable{0}, unknown{0}, shed{0}, steps_cancelled{0},
-        checker_restarts{0}, taken_over{0}, reviews_approved{0}, reviews_declined{0},
-        reviews_overdue{0}, cleaned_up{0}, cleanup_calls{0}, cleanup_conflicts{0},
-        over_card_budget{0}, awaiting_payment{0};
-    // How orders left the state awaiting_payment, and how many awaiting_payments_max expired.
-    std::atomic<uint64_t> payments_authorised{0}, payments_declined{0}, payments_abandoned{0},
-        payments_unavailable{0}, payments_expired_early{0};
-    // Gauges for the whole shop (orders::PaymentBacklog).
-    std::atomic<uint64_t> payments_waiting{0}, payments_overdue_ms{0};
+    telemetry::Registry& metrics;  // Must also outlive `fraud`, whose callbacks count reports.
   };
 
   // Everything in `services` must outlive the runner.
@@ -181,8 +159,6 @@ class Runner {
   // Returns a warning if a checkout of the last 10 minutes had no usable client address.
   base::HealthIssue client_address_warning() const;
   const Counters& counters() const;
-  DeclineReports::Counters decline_reports() const;
-  const shop::VoucherAttempts::Counters& voucher_attempts() const;
 
  private:
   class Impl;

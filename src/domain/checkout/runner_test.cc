@@ -315,7 +315,7 @@ TEST_F(RunnerTest, LeaseRecoveryResubmitsAfterUnknownSubmitResult) {
   while (status_of(later) == "submitting") later = checkout();
   EXPECT_EQ(status_of(later), "accepted") << later.body;
   EXPECT_EQ(services().submitted().size(), 1u);
-  EXPECT_EQ(platform_->runner.counters().taken_over, 1u);
+  EXPECT_EQ(platform_->runner.counters().taken_over.value(), 1u);
 }
 
 // The orchestrator crashed between the claim and the outcome. The shopper's retry completes the
@@ -398,7 +398,7 @@ TEST_F(RunnerTest, CheckoutThatCannotFinishIsShedBeforeItsFirstWrite) {
   ASSERT_TRUE(blocker->run("COMMIT", deadline()).ok());
   EXPECT_EQ(code(response.get()), "overloaded");
   EXPECT_EQ(count("orders.orders"), 0);
-  EXPECT_EQ(platform_->runner.counters().shed, 1u);
+  EXPECT_EQ(platform_->runner.counters().shed.value(), 1u);
 }
 
 TEST_F(RunnerTest, FullThreadPoolReturnsOverloaded) {
@@ -427,12 +427,13 @@ TEST_F(RunnerTest, CleanupClearsOrderAtCheckersAfterOutcome) {
   platform_->runner.start_workers();
   ASSERT_EQ(checkout().status, 202);
   const auto wait_deadline = deadline();
-  while (platform_->runner.counters().cleaned_up == 0)
+  while (platform_->runner.counters().cleaned_up.value() == 0)
     ASSERT_FALSE(wait_deadline.passed(platform_->clock));
   EXPECT_EQ(count("orders.cleanup_pending"), 0);
   EXPECT_EQ(count("orders.event WHERE host = 'fraud'"), 1) << "one row for all three";
-  EXPECT_LE(platform_->runner.counters().cleanup_calls, 6u) << "one Seal and one Clear per checker";
-  EXPECT_EQ(platform_->runner.counters().cleanup_conflicts, 0u);
+  EXPECT_LE(platform_->runner.counters().cleanup_calls.value(), 6u)
+      << "one Seal and one Clear per checker";
+  EXPECT_EQ(platform_->runner.counters().cleanup_conflicts.value(), 0u);
 }
 
 // Verification is still processing an order that fraud detection rejected, so it cannot seal the

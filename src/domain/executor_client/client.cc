@@ -147,7 +147,7 @@ bool Client::is_foreign(const executor::StatusReply& status) const {
 
 SubmitResult Client::submit(const executor::SubmitRequest& request, const CallScope& scope) {
   using Kind = SubmitResult::Kind;
-  ++submits_;
+  ++counters_.submits;
   const auto members = names_.members();
   const base::SteadyMs started_ms = clock_.steady_ms();
   Submission submission({.members = members->size(),
@@ -179,15 +179,15 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
   }
   const auto took_ms = [&] { return std::to_string(clock_.steady_ms() - started_ms); };
   if (step.kind == Step::Kind::kAccepted) {
-    ++accepted_;
+    ++counters_.accepted;
     result.kind = Kind::kAccepted;
     const std::lock_guard lock(mutex_);
     election_ends_ms_.reset();  // A slow leader can miss the timeout of status().
   } else if (step.kind == Step::Kind::kAlreadyAccepted) {
-    ++already_accepted_;
+    ++counters_.already_accepted;
     result.kind = Kind::kAlreadyAccepted;
   } else if (step.kind == Step::Kind::kRejected) {
-    ++rejected_;
+    ++counters_.rejected;
     result = {.kind = Kind::kRejected,
               .rejection = std::string(step.rejection),
               .retry_after_ms = result.retry_after_ms};
@@ -199,7 +199,7 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
                 {"ms", took_ms()}});
     }
   } else {
-    ++unknown_;
+    ++counters_.unknown;
     result = {.kind = Kind::kUnknown};
     telemetry::Throttle("submit_unknown", "", 1'000, 10)
         .log(telemetry::Level::kWarning, {{"order_id", request.order_id()}, {"ms", took_ms()}});

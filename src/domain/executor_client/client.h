@@ -95,7 +95,8 @@ class Client {
   };
   struct Counters {
     // Calls of submit(), in total and by SubmitResult::Kind.
-    uint64_t submits = 0, accepted = 0, already_accepted = 0, rejected = 0, unknown = 0;
+    std::atomic<uint64_t> submits = 0, accepted = 0, already_accepted = 0, rejected = 0,
+                          unknown = 0;
   };
 
   // `clock` and `random` must outlive the client.
@@ -174,9 +175,7 @@ class Client {
   // Returns the leader's own breakers for inventory and payment, as of the last status() call that
   // found a leader.
   std::vector<rpc::BreakerReport> execution_breakers() const;
-  Counters counters() const {
-    return {submits_, accepted_, already_accepted_, rejected_, unknown_};
-  }
+  const Counters& counters() const { return counters_; }
 
  private:
   using AdminMethod =
@@ -222,7 +221,7 @@ class Client {
 
   const Config config_;
   const base::Clock& clock_;
-  std::atomic<uint64_t> submits_{0}, accepted_{0}, already_accepted_{0}, rejected_{0}, unknown_{0};
+  Counters counters_;
   mutable std::mutex mutex_;  // guards the fields below, except names_
   std::string cluster_id_;
   Findings findings_;

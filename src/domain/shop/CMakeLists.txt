@@ -20,7 +20,7 @@ bookstore_test(NAME shop_core_test LABELS fast pure DEPS shop_core EXTERNAL rapi
 bookstore_library(NAME vouchers LAYER 3
   HDRS vouchers/voucher_attempts.h vouchers/voucher_store.h
   SRCS vouchers/voucher_attempts.cc vouchers/voucher_store.cc
-  DEPS base crypto postgres resilience shop_core
+  DEPS base crypto postgres resilience shop_core telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME vouchers_test LABELS fast DEPS vouchers SRCS vouchers/voucher_attempts_test.cc)

@@ -14,6 +14,10 @@ void Counter::increment(uint64_t n) {
   counter_.Increment(static_cast<double>(n));
 }
 
+uint64_t Counter::value() const {
+  return static_cast<uint64_t>(counter_.Value());
+}
+
 void Counter::raise_to(uint64_t total) {
   const double delta = static_cast<double>(total) - counter_.Value();
   if (delta > 0) counter_.Increment(delta);
@@ -24,6 +28,9 @@ void Gauge::set(double value) {
 }
 void Gauge::add(double delta) {
   gauge_.Increment(delta);
+}
+double Gauge::value() const {
+  return gauge_.Value();
 }
 void Histogram::observe(double value) {
   histogram_.Observe(value);

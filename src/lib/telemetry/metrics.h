@@ -22,6 +22,7 @@ class Counter {
  public:
   explicit Counter(prometheus::Counter& counter) : counter_(counter) {}
   void increment(uint64_t n = 1);
+  uint64_t value() const;
   // Raises the counter to `total`, a count kept by another module. Never decreases it. Call only
   // from a Registry::on_collect() callback.
   void raise_to(uint64_t total);
@@ -36,6 +37,7 @@ class Gauge {
   explicit Gauge(prometheus::Gauge& gauge) : gauge_(gauge) {}
   void set(double value);
   void add(double delta);
+  double value() const;
 
  private:
   prometheus::Gauge& gauge_;

@@ -21,14 +21,14 @@ namespace bookstore::orchestrator {
 // The member order matters: later members use earlier ones, which are destroyed last.
 struct Backends {
   // `platform_key` is the master secret from which the signing and HMAC keys are derived. It,
-  // `options.runner.settings`, `readiness`, `clock` and `random` must outlive this object. If
-  // `admin_token` is unset, the admin routes are disabled.
+  // `options.runner.settings`, `readiness`, `clock`, `random` and `metrics` must outlive this
+  // object. If `admin_token` is unset, the admin routes are disabled.
   Backends(const Options& options, const crypto::KeyRing& platform_key,
            const std::optional<crypto::Secret>& admin_token, const process::Readiness& readiness,
-           const base::Clock& clock, base::Random& random);
+           const base::Clock& clock, base::Random& random, telemetry::Registry& metrics);
   // Ends all long polls and event streams. Call it before the HTTP server drains.
   void stop_subscriptions();
-  // Registers the counters and gauges of the members. `metrics` must not be rendered after this
+  // Registers the metrics that are read from the members. `metrics` must not be rendered after this
   // object is destroyed.
   void export_metrics(telemetry::Registry& metrics);
 

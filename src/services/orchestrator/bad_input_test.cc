@@ -312,7 +312,7 @@ std::vector<Case> http_cases() {
 class BadInputTest : public ::testing::Test {
  protected:
   ~BadInputTest() override {
-    EXPECT_EQ(platform_.backends.runner.counters().started, 0u)
+    EXPECT_EQ(platform_.backends.runner.counters().started.value(), 0u)
         << "an invalid request started a checkout";
   }
 

@@ -68,106 +68,16 @@ void export_pool(telemetry::Registry& metrics, const std::string& name,
                          {{"pool", name}}, [&pool] { return pool.rejected(); });
 }
 
-void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner) {
-  using Counters = checkout::Runner::Counters;
-  const auto outcome = [&](const std::string& name, std::atomic<uint64_t> Counters::*count) {
-    metrics.export_counter("bookstore_checkouts_total", "Checkouts by outcome.",
-                           {{"outcome", name}},
-                           [&runner, count] { return (runner.counters().*count).load(); });
-  };
-  outcome("accepted", &Counters::accepted);
-  outcome("in_review", &Counters::in_review);
-  outcome("awaiting_payment", &Counters::awaiting_payment);
-  outcome("rejected", &Counters::rejected);
-  outcome("replayed", &Counters::replayed);
-  outcome("refused", &Counters::rejected_early);
-  outcome("unavailable", &Counters::unavailable);
-  outcome("unknown", &Counters::unknown);
-  metrics.export_counter("bookstore_checkouts_started_total", "Checkouts started.", {},
-                         [&runner] { return runner.counters().started.load(); });
-  metrics.export_counter("bookstore_checkouts_shed_total", "Checkouts rejected by load shedding.",
-                         {}, [&runner] { return runner.counters().shed.load(); });
-  metrics.export_counter("bookstore_checkouts_over_card_budget_total",
-                         "Checkouts rejected because the client had too many unconfirmed cards.",
-                         {}, [&runner] { return runner.counters().over_card_budget.load(); });
-  metrics.export_counter("bookstore_voucher_codes_unknown_total",
-                         "Quotes and checkouts with an unknown voucher code.", {},
-                         [&runner] { return runner.voucher_attempts().unknown.load(); });
-  metrics.export_counter("bookstore_voucher_tries_limited_total",
-                         "Quotes and checkouts rejected after too many unknown voucher codes.", {},
-                         [&runner] { return runner.voucher_attempts().limited.load(); });
-  metrics.export_gauge(
-      "bookstore_checkouts_limit", "Current checkout concurrency limit.", {},
-      [&runner] { return static_cast<double>(runner.counters().concurrency_limit); });
-  metrics.export_counter("bookstore_checkout_steps_cancelled_total",
-                         "In-flight steps cancelled because the checkout ended early.", {},
-                         [&runner] { return runner.counters().steps_cancelled.load(); });
-  metrics.export_counter("bookstore_checker_restarts_total",
-                         "Order checks restarted because a checker lost the order or timed out.",
-                         {}, [&runner] { return runner.counters().checker_restarts.load(); });
-  const auto review = [&](const std::string& name, std::atomic<uint64_t> Counters::*count) {
-    metrics.export_counter("bookstore_reviews_total", "Manual reviews by decision.",
-                           {{"decision", name}},
-                           [&runner, count] { return (runner.counters().*count).load(); });
-  };
-  review("approved", &Counters::reviews_approved);
-  review("declined", &Counters::reviews_declined);
-  review("overdue", &Counters::reviews_overdue);
-  const auto declines = [&](const std::string& name,
-                            uint64_t checkout::DeclineReports::Counters::*count) {
-    metrics.export_counter("bookstore_decline_reports_total",
-                           "Card declines reported to fraud detection.", {{"result", name}},
-                           [&runner, count] { return runner.decline_reports().*count; });
-  };
-  declines("sent", &checkout::DeclineReports::Counters::sent);
-  declines("lost", &checkout::DeclineReports::Counters::lost);
-  metrics.export_counter("bookstore_orders_cleaned_up_total",
-                         "Orders whose state was cleared at every checker.", {},
-                         [&runner] { return runner.counters().cleaned_up.load(); });
-  metrics.export_counter("bookstore_clean_up_calls_total", "Batched Seal and Clear calls.", {},
-                         [&runner] { return runner.counters().cleanup_calls.load(); });
-  metrics.export_counter("bookstore_clean_up_conflicts_total",
-                         "Orders whose final vector clock did not cover all checker events.", {},
-                         [&runner] { return runner.counters().cleanup_conflicts.load(); });
-  metrics.export_counter("bookstore_orders_taken_over_total",
-                         "Orders whose submission was resumed by another attempt.", {},
-                         [&runner] { return runner.counters().taken_over.load(); });
-}
-
-void export_awaited_payments(telemetry::Registry& metrics, const checkout::Runner& runner) {
-  const checkout::Runner::Counters& counters = runner.counters();
-  const auto result = [&](const std::string& name, const std::atomic<uint64_t>& count) {
-    metrics.export_counter("bookstore_awaited_payments_total",
-                           "Orders that left the state awaiting_payment, by result.",
-                           {{"result", name}}, [&count] { return count.load(); });
-  };
-  result("authorised", counters.payments_authorised);
-  result("declined", counters.payments_declined);
-  result("abandoned", counters.payments_abandoned);
-  result("unavailable", counters.payments_unavailable);
-  metrics.export_counter("bookstore_awaited_payments_expired_early_total",
-                         "Orders that expired early, because too many awaited their payment.", {},
-                         [&counters] { return counters.payments_expired_early.load(); });
-  metrics.export_gauge("bookstore_orders_awaiting_payment",
-                       "Orders of the whole shop that await their payment.", {},
-                       [&counters] { return static_cast<double>(counters.payments_waiting); });
-  metrics.export_gauge(
-      "bookstore_payment_poll_overdue_seconds",
-      "How long the most overdue order has waited for its payment to be read.", {},
-      [&counters] { return static_cast<double>(counters.payments_overdue_ms) / 1'000; });
-}
-
 void export_executor(telemetry::Registry& metrics, const executor_client::Client& executor) {
-  using Counters = executor_client::Client::Counters;
-  const auto outcome = [&](const std::string& name, uint64_t Counters::*count) {
+  const executor_client::Client::Counters& counters = executor.counters();
+  const auto outcome = [&](const std::string& name, const std::atomic<uint64_t>& count) {
     metrics.export_counter("bookstore_submits_total", "Submissions by outcome.",
-                           {{"outcome", name}},
-                           [&executor, count] { return executor.counters().*count; });
+                           {{"outcome", name}}, [&count] { return count.load(); });
   };
-  outcome("accepted", &Counters::accepted);
-  outcome("known", &Counters::already_accepted);
-  outcome("refused", &Counters::rejected);
-  outcome("unknown", &Counters::unknown);
+  outcome("accepted", counters.accepted);
+  outcome("known", counters.already_accepted);
+  outcome("refused", counters.rejected);
+  outcome("unknown", counters.unknown);
   metrics.export_gauge(
       "bookstore_checkout_closed", "1 if checkout is closed until an operator acts, else 0.", {},
       [&executor] { return executor.findings().closure.code.empty() ? 0.0 : 1.0; });
@@ -185,11 +95,8 @@ void Backends::export_metrics(telemetry::Registry& metrics) {
   export_pool(metrics, "database", database);
   export_pool(metrics, "catalogue", catalogue_threads);
   export_pool(metrics, "quote", quote_threads);
-  export_runner(metrics, runner);
-  export_awaited_payments(metrics, runner);
   export_executor(metrics, executor);
   retention.export_metrics(metrics);
-  refunds.export_metrics(metrics);
   if (context.payments.stripe_webhook_secrets) export_webhook(metrics, *context.webhook_counts);
   if (const operators::Access* const access = context.operator_access.get()) {
     metrics.export_gauge("bookstore_audit_entries_pending",

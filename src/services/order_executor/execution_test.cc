@@ -30,7 +30,7 @@ class Executor {
       : projector_(
             {},
             [&store](const auto& batch, auto deadline) { return store.project(batch, deadline); },
-            clock),
+            clock, metrics_),
         participants_(peers, clock, random),
         node_(config(), bootstrapped(*PosixDisk::open_directory(folder)), participants_, clock) {
     std::vector<std::string> notes;
@@ -77,6 +77,7 @@ class Executor {
   std::mutex mutex_;  // Guards durable_.
   std::condition_variable changed_;
   std::set<std::string> durable_;
+  telemetry::Registry metrics_;
   Projector projector_;
   RpcParticipants participants_;
   Node node_;

@@ -95,36 +95,6 @@ void add_standing(telemetry::Registry& registry, const Node& node) {
       [&node] { return static_cast<double>(node.status().standing.unknown_orders); });
 }
 
-void add_projection(telemetry::Registry& registry, const Projector& projector) {
-  using Counters = Projector::Counters;
-  const auto projected = [&](const std::string& result, uint64_t Counters::*count) {
-    registry.export_counter("bookstore_executor_projected_total",
-                            "State transitions projected to order rows, by result.",
-                            {{"result", result}},
-                            [&projector, count] { return projector.counters().*count; });
-  };
-  projected("applied", &Counters::applied);
-  projected("known", &Counters::known);
-  projected("older", &Counters::older);
-  projected("illegal", &Counters::illegal);
-  projected("unknown", &Counters::unknown);
-  const auto finished = [&](const std::string& state, uint64_t Counters::*count) {
-    registry.export_counter("bookstore_executor_orders_finished_total",
-                            "Accepted orders that have reached a terminal state, by state.",
-                            {{"state", state}},
-                            [&projector, count] { return projector.counters().*count; });
-  };
-  finished("completed", &Counters::completed);
-  finished("failed", &Counters::failed);
-  finished("canceled", &Counters::canceled);
-  registry.export_counter("bookstore_executor_projection_failures_total",
-                          "Projection batches that failed and are retried.", {},
-                          [&projector] { return projector.counters().failures; });
-  registry.export_gauge("bookstore_executor_projection_waiting", "Orders waiting to be projected.",
-                        {},
-                        [&projector] { return static_cast<double>(projector.counters().waiting); });
-}
-
 void add_client(telemetry::Registry& registry, const rpc::Client& client) {
   rpc::export_instances(registry, client);
   const Labels peer = {{"peer", client.peer()}};
@@ -141,7 +111,8 @@ void add_metrics(telemetry::Registry& registry, const Node& node, const Projecto
                  const RpcParticipants& participants) {
   add_node(registry, node);
   add_standing(registry, node);
-  add_projection(registry, projector);
+  registry.export_gauge("bookstore_executor_projection_waiting", "Orders waiting to be projected.",
+                        {}, [&projector] { return static_cast<double>(projector.waiting()); });
   add_client(registry, participants.inventory());
   add_client(registry, participants.payment());
 }

@@ -88,7 +88,7 @@ class Payments {
                                   const std::string& intent_id = "");
 
   shop::PaymentProvider provider_name() const { return settlements_.configured().name(); }
-  ProviderCalls::Counters provider_counters() const { return provider_calls_.counters(); }
+  const ProviderCalls::Counters& provider_counters() const { return provider_calls_.counters(); }
 
  private:
   absl::StatusOr<std::vector<OrderResult>> execute(Phase phase, Caller caller,

@@ -98,9 +98,4 @@ std::vector<std::vector<StepResult>> ProviderCalls::wait(
   return step_results;
 }
 
-ProviderCalls::Counters ProviderCalls::counters() const {
-  const std::lock_guard lock(mutex_);
-  return counters_;
-}
-
 }  // namespace bookstore::payment

@@ -38,7 +38,7 @@ class ProviderCalls {
   // Numbers of calls that were queued, failed with an unknown outcome, finished after a waiter's
   // timeout, or were rejected by a full queue.
   struct Counters {
-    uint64_t started = 0, unknown = 0, late = 0, not_admitted = 0;
+    std::atomic<uint64_t> started = 0, unknown = 0, late = 0, not_admitted = 0;
   };
   // `threads` is the size of the first-attempt pool, and `queue_capacity` applies to each pool.
   // Each job gets a deadline of `call_timeout_ms` from when it starts to run. `clock` must outlive
@@ -59,7 +59,7 @@ class ProviderCalls {
   // ticket; they are empty if the call failed or is still in flight.
   std::vector<std::vector<StepResult>> wait(std::span<const std::shared_ptr<Ticket>> tickets,
                                             base::Deadline deadline);
-  Counters counters() const;
+  const Counters& counters() const { return counters_; }
 
  private:
   struct Waiter;
@@ -69,7 +69,7 @@ class ProviderCalls {
   const base::Clock& clock_;
   const base::DurationMs call_timeout_ms_;
   const LateCallback on_late_;
-  mutable std::mutex mutex_;  // Guards in_flight_, counters_ and the contents of the tickets.
+  mutable std::mutex mutex_;  // Guards in_flight_ and the contents of the tickets.
   std::map<std::string, std::shared_ptr<Ticket>> in_flight_;
   Counters counters_;
   std::atomic<bool> stopping_{false};

@@ -237,34 +237,18 @@ void add_recovery_methods(rpc::Server& server, ProviderLedger& ledger, Payments&
                 });
 }
 
-void add_metrics(telemetry::Registry& metrics, const Payments& payments,
-                 const VaultSweeper& sweeper) {
-  const auto calls = [&](const std::string& event) -> telemetry::Counter& {
-    return metrics.counter("bookstore_payment_provider_calls_total",
+void add_metrics(telemetry::Registry& metrics, const Payments& payments) {
+  const auto add = [&](const char* event, const std::atomic<uint64_t>& count) {
+    metrics.export_counter("bookstore_payment_provider_calls_total",
                            "Provider calls by event: started, unknown (failed without an outcome), "
                            "late (finished after the caller's wait), not_admitted (queue full)",
-                           {{"event", event}});
+                           {{"event", event}}, [&count] { return count.load(); });
   };
-  const auto removed = [&](const std::string& reason) -> telemetry::Counter& {
-    return metrics.counter("bookstore_payment_vault_removed_total", "Cards deleted from the vault",
-                           {{"reason", reason}});
-  };
-  auto& failures = metrics.counter("bookstore_payment_vault_sweep_failures_total",
-                                   "Vault sweeps that failed with a database error");
-  metrics.on_collect([&payments, &sweeper, &started = calls("started"), &unknown = calls("unknown"),
-                      &late = calls("late"), &not_admitted = calls("not_admitted"),
-                      &ended = removed("order_ended"), &unreferenced = removed("unreferenced"),
-                      &failures] {
-    const auto provider = payments.provider_counters();
-    started.raise_to(provider.started);
-    unknown.raise_to(provider.unknown);
-    late.raise_to(provider.late);
-    not_admitted.raise_to(provider.not_admitted);
-    const auto swept = sweeper.counters();
-    ended.raise_to(swept.swept.ended);
-    unreferenced.raise_to(swept.swept.unreferenced);
-    failures.raise_to(swept.failures);
-  });
+  const ProviderCalls::Counters& calls = payments.provider_counters();
+  add("started", calls.started);
+  add("unknown", calls.unknown);
+  add("late", calls.late);
+  add("not_admitted", calls.not_admitted);
 }
 
 }  // namespace bookstore::payment

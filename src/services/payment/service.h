@@ -3,7 +3,6 @@
 #include "payment/intents/authoriser.h"
 #include "payment/payments.h"
 #include "payment/vault.h"
-#include "payment/vault_sweeper.h"
 #include "rpc/server.h"
 #include "telemetry/metrics.h"
 
@@ -37,9 +36,8 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
 // work while the database and the provider disagree. The conditions of add_service() apply.
 void add_recovery_methods(rpc::Server& server, ProviderLedger& ledger, Payments& payments);
 
-// Registers the counters for payment provider calls and for deleted cards. `payments` and `sweeper`
-// must outlive the last metrics.render().
-void add_metrics(telemetry::Registry& metrics, const Payments& payments,
-                 const VaultSweeper& sweeper);
+// Registers the counters for payment provider calls. `payments` must outlive the last
+// metrics.render().
+void add_metrics(telemetry::Registry& metrics, const Payments& payments);
 
 }  // namespace bookstore::payment

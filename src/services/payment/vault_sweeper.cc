@@ -30,9 +30,20 @@ constexpr postgres::Statement kSweep{
     "SELECT count(*) FILTER (WHERE ended) AS ended, count(*) FILTER (WHERE NOT ended) AS unnamed "
     "FROM expired"};
 
+telemetry::Counter& removed_cards(telemetry::Registry& metrics, const char* reason) {
+  return metrics.counter("bookstore_payment_vault_removed_total", "Cards deleted from the vault",
+                         {{"reason", reason}});
+}
+
 }  // namespace
 
-VaultSweeper::VaultSweeper(postgres::Pool& pool, Config config) : pool_(pool), config_(config) {
+VaultSweeper::VaultSweeper(postgres::Pool& pool, Config config, telemetry::Registry& metrics)
+    : pool_(pool),
+      config_(config),
+      ended_(removed_cards(metrics, "order_ended")),
+      unreferenced_(removed_cards(metrics, "unreferenced")),
+      failures_(metrics.counter("bookstore_payment_vault_sweep_failures_total",
+                                "Vault sweeps that failed with a database error")) {
   task_.start({.initial_delay_ms = config.interval_ms},
               [this](std::stop_token) { return scheduled_sweep(); });
 }
@@ -54,16 +65,10 @@ absl::StatusOr<VaultSweeper::SweepResult> VaultSweeper::sweep(base::Deadline dea
     if (ended > 0) BOOKSTORE_CRASH_AFTER(kVaultSweep);
     all.ended += static_cast<uint64_t>(ended);
     all.unreferenced += static_cast<uint64_t>(unreferenced);
-    const std::lock_guard lock(mutex_);
-    counters_.swept.ended += static_cast<uint64_t>(ended);
-    counters_.swept.unreferenced += static_cast<uint64_t>(unreferenced);
+    ended_.increment(static_cast<uint64_t>(ended));
+    unreferenced_.increment(static_cast<uint64_t>(unreferenced));
     if (ended + unreferenced < config_.rows_max || task_.stop_requested()) return all;
   }
-}
-
-VaultSweeper::Counters VaultSweeper::counters() const {
-  const std::lock_guard lock(mutex_);
-  return counters_;
 }
 
 // Returns the delay until the next sweep. The interval is measured from start to start.
@@ -71,8 +76,7 @@ base::DurationMs VaultSweeper::scheduled_sweep() {
   const base::Clock& clock = pool_.clock();
   const base::SteadyMs next_ms = clock.steady_ms() + config_.interval_ms;
   if (const auto swept = sweep(base::Deadline::after(clock, kSweepTimeoutMs)); !swept.ok()) {
-    const std::lock_guard lock(mutex_);
-    ++counters_.failures;
+    failures_.increment();
     telemetry::log(telemetry::Level::kWarning, "vault_sweep_failed",
                    {{"error", base::describe(swept.status())}});
   }

@@ -1,13 +1,13 @@
 #pragma once
 
 #include <cstdint>
-#include <mutex>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/concurrency/periodic_task.h"
 #include "base/deadline.h"
 #include "postgres/pool.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::payment {
 
@@ -35,13 +35,8 @@ class VaultSweeper {
     uint64_t ended = 0;         // Cards of orders in a terminal state.
     uint64_t unreferenced = 0;  // Cards that no order referenced.
   };
-  struct Counters {
-    SweepResult swept;
-    // Failed background sweeps.
-    uint64_t failures = 0;
-  };
-  // Starts the background thread. `pool` must outlive the sweeper.
-  VaultSweeper(postgres::Pool& pool, Config config);
+  // Starts the background thread. `pool` and `metrics` must outlive the sweeper.
+  VaultSweeper(postgres::Pool& pool, Config config, telemetry::Registry& metrics);
   VaultSweeper(const VaultSweeper&) = delete;
   VaultSweeper& operator=(const VaultSweeper&) = delete;
 
@@ -50,15 +45,15 @@ class VaultSweeper {
   // Deletes eligible cards in batches until none remain, and returns their numbers. Blocks on the
   // database.
   absl::StatusOr<SweepResult> sweep(base::Deadline deadline);
-  Counters counters() const;
 
  private:
   base::DurationMs scheduled_sweep();
 
   postgres::Pool& pool_;
   const Config config_;
-  mutable std::mutex mutex_;  // Guards counters_.
-  Counters counters_;
+  telemetry::Counter& ended_;
+  telemetry::Counter& unreferenced_;
+  telemetry::Counter& failures_;
   base::PeriodicTask task_;
 };
 

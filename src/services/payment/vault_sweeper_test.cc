@@ -1,5 +1,6 @@
 #include "payment/vault_sweeper.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "payment/payments.h"
@@ -53,7 +54,8 @@ TEST_F(VaultSweeperTest, DeletesCardOnlyWhenOrderIsTerminal) {
   for (const char* state : {"rejected", "completed", "failed", "canceled"}) {
     for (int i = 0; i < 2; ++i) deleted.push_back(card_of_order_in(state));
   }
-  VaultSweeper sweeper(*pool_, manual_config());
+  telemetry::Registry metrics;
+  VaultSweeper sweeper(*pool_, manual_config(), metrics);
   const auto swept = sweeper.sweep(deadline());
   ASSERT_TRUE(swept.ok()) << swept.status();
   EXPECT_EQ(swept->ended, 8u);
@@ -61,7 +63,8 @@ TEST_F(VaultSweeperTest, DeletesCardOnlyWhenOrderIsTerminal) {
   for (const auto& token : kept) EXPECT_TRUE(card_exists(token));
   for (const auto& token : deleted) EXPECT_FALSE(card_exists(token));
   EXPECT_EQ(sweeper.sweep(deadline())->ended, 0u);
-  EXPECT_EQ(sweeper.counters().swept.ended, 8u);
+  EXPECT_THAT(metrics.render(),
+              ::testing::HasSubstr("vault_removed_total{reason=\"order_ended\"} 8\n"));
 }
 
 TEST_F(VaultSweeperTest, DeletesUnreferencedCardAfterOneHour) {
@@ -78,7 +81,8 @@ TEST_F(VaultSweeperTest, DeletesUnreferencedCardAfterOneHour) {
   const std::string unreferenced = vault_card(checked);
   make_old(unreferenced);
   sql(kOrder, {checked, "received", ""});
-  VaultSweeper sweeper(*pool_, manual_config());
+  telemetry::Registry metrics;
+  VaultSweeper sweeper(*pool_, manual_config(), metrics);
   const auto swept = sweeper.sweep(deadline());
   ASSERT_TRUE(swept.ok()) << swept.status();
   EXPECT_EQ(swept->ended, 0u);
@@ -90,7 +94,8 @@ TEST_F(VaultSweeperTest, DeletesUnreferencedCardAfterOneHour) {
 }
 
 TEST_F(VaultSweeperTest, EndedPaymentTriggersSweep) {
-  VaultSweeper sweeper(*pool_, {.interval_ms = 3'600'000, .wake_delay_ms = 1});
+  telemetry::Registry metrics;
+  VaultSweeper sweeper(*pool_, {.interval_ms = 3'600'000, .wake_delay_ms = 1}, metrics);
   IntentSettlements settlements(*sandbox_, *sandbox_, clock_, random_);
   Payments payments(*pool_, settlements, {.payment_ended = [&] { sweeper.payment_ended(); }});
   const std::string order = new_order();
@@ -105,9 +110,12 @@ TEST_F(VaultSweeperTest, EndedPaymentTriggersSweep) {
 
 TEST_F(VaultSweeperTest, CountsFailuresAndContinuesWhenDatabaseIsDown) {
   postgres::Pool unreachable({"host=/nonexistent", 1}, clock_);
-  VaultSweeper sweeper(unreachable, {.interval_ms = 1});
+  telemetry::Registry metrics;
+  VaultSweeper sweeper(unreachable, {.interval_ms = 1}, metrics);
   const auto expiry = deadline();
-  while (sweeper.counters().failures < 2) ASSERT_FALSE(expiry.passed(clock_));
+  const auto& failures = metrics.counter("bookstore_payment_vault_sweep_failures_total",
+                                         "Vault sweeps that failed with a database error");
+  while (failures.value() < 2) ASSERT_FALSE(expiry.passed(clock_));
 }
 
 }  // namespace

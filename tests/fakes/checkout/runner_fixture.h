@@ -63,7 +63,8 @@ struct Platform {
                                    .platform_key = key,
                                    .threads = threads,
                                    .clock = clock,
-                                   .random = random}) {}
+                                   .random = random,
+                                   .metrics = metrics}) {}
 
   std::vector<std::string> addresses_of(std::string FakeServices::*service) const {
     std::vector<std::string> addresses = {services.*service};
@@ -73,6 +74,7 @@ struct Platform {
 
   base::SystemClock clock;
   base::SystemRandom random;
+  telemetry::Registry metrics;
   FakeServices services;
   std::unique_ptr<FakeServices> second;
   rpc::Client verification, fraud, suggestions, payment;

@@ -46,7 +46,7 @@ struct Platform {
                  admin_routes == AdminRoutes::kDisabled
                      ? std::nullopt
                      : std::optional(crypto::Secret(std::string(32, 't'))),
-                 readiness, clock, random) {
+                 readiness, clock, random, metrics) {
     backends.export_metrics(metrics);
     add_routes(router, backends.context, backends.subscriptions, backends.status_stream, readiness);
     add_request_limits(router, backends.context, metrics);
@@ -87,8 +87,8 @@ struct Platform {
   crypto::KeyRing key{crypto::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock};
   process::Readiness readiness;
   shop::ActiveSettings settings{free_delivery_settings()};
-  Backends backends;
   telemetry::Registry metrics;
+  Backends backends;
   http::Router router;
   std::unique_ptr<http::Server> server;
 };

@@ -173,7 +173,7 @@ class CleanupBatch {
             replies[at] = std::move(reply);
             ended.count_down();
           });
-      ++context_.counters.cleanup_calls;
+      context_.counters.cleanup_calls.increment();
       ++at;
     }
     ended.wait();
@@ -264,7 +264,7 @@ class CleanupBatch {
       const base::DurationMs wait_ms = retry_delay_ms(claims_[i]);
       due_ms = std::min(due_ms.value_or(wait_ms), wait_ms);
       if (!orders_[i].is_final()) continue;  // Already written by write_sealed().
-      if (orders_[i].has_conflict()) ++context_.counters.cleanup_conflicts;
+      if (orders_[i].has_conflict()) context_.counters.cleanup_conflicts.increment();
       retries.push_back(
           {claims_[i].order_id, claims_[i].tries,
            orders_[i].has_conflict() ? std::string() : orders_[i].final_clock().encode(), wait_ms});
@@ -275,7 +275,7 @@ class CleanupBatch {
       const auto finished = orders::finish_cleanup(context_.services.pool, done, deadline());
       if (finished.ok()) {
         BOOKSTORE_CRASH_AFTER(kCleanedUp);
-        context_.counters.cleaned_up += done.size();
+        context_.counters.cleaned_up.increment(done.size());
       } else {
         log_failure(finished);
       }

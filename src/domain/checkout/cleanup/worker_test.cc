@@ -16,7 +16,8 @@ class CleanupStoppingClock final : public base::Clock {
  public:
   base::SteadyMs steady_ms() const override {
     Context* const watched = context;
-    if (watched != nullptr && watched->counters.cleanup_calls > 0) watched->cleanup_trigger.stop();
+    if (watched != nullptr && watched->counters.cleanup_calls.value() > 0)
+      watched->cleanup_trigger.stop();
     return system_.steady_ms();
   }
   base::WallMs wall_ms() const override { return system_.wall_ms(); }
@@ -36,6 +37,7 @@ TEST_F(RunnerTest, CleanupWorkerStoppedDuringBatchLeavesBacklogUnclaimed) {
         base::make_order_id(platform.clock, platform.random).value + "', 1, '{}', '')");
   }
   CleanupStoppingClock clock;
+  telemetry::Registry metrics;
   Context context(Runner::Config(), {.verification = platform.verification,
                                      .fraud = platform.fraud,
                                      .suggestions = platform.suggestions,
@@ -47,13 +49,14 @@ TEST_F(RunnerTest, CleanupWorkerStoppedDuringBatchLeavesBacklogUnclaimed) {
                                      .platform_key = platform.key,
                                      .threads = platform.threads,
                                      .clock = clock,
-                                     .random = platform.random});
+                                     .random = platform.random,
+                                     .metrics = metrics});
   clock.context = &context;
   context.cleanup_trigger.add();
   {
     const CleanupWorker worker(context);
     const auto wait_deadline = deadline();
-    while (context.counters.cleanup_calls == 0 && !wait_deadline.passed(platform.clock)) {
+    while (context.counters.cleanup_calls.value() == 0 && !wait_deadline.passed(platform.clock)) {
       std::this_thread::yield();
     }
   }
@@ -70,6 +73,7 @@ TEST_F(RunnerTest, CleanupWaitsForInstanceThatIsNotResolvedYet) {
   sql("INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) VALUES ('" +
       base::make_order_id(platform.clock, platform.random).value +
       "', 1, '{fraud=" + platform.services.fraud + "}', '')");
+  telemetry::Registry metrics;
   Context context(Runner::Config(), {.verification = platform.verification,
                                      .fraud = fraud,
                                      .suggestions = platform.suggestions,
@@ -81,15 +85,16 @@ TEST_F(RunnerTest, CleanupWaitsForInstanceThatIsNotResolvedYet) {
                                      .platform_key = platform.key,
                                      .threads = platform.threads,
                                      .clock = platform.clock,
-                                     .random = platform.random});
+                                     .random = platform.random,
+                                     .metrics = metrics});
   context.cleanup_trigger.add();
   const CleanupWorker worker(context);
   while (count("orders.cleanup_pending WHERE tries < 2") > 0) std::this_thread::yield();
   ASSERT_EQ(count("orders.cleanup_pending"), 1);
-  EXPECT_EQ(context.counters.cleanup_calls, 0u);
+  EXPECT_EQ(context.counters.cleanup_calls.value(), 0u);
   dns.publish({platform.services.fraud});
   while (count("orders.cleanup_pending") > 0) std::this_thread::yield();
-  EXPECT_GT(context.counters.cleanup_calls, 0u);
+  EXPECT_GT(context.counters.cleanup_calls.value(), 0u);
 }
 
 }  // namespace

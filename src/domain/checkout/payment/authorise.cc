@@ -33,14 +33,15 @@ orders::Authorisation authorisation_of(contracts::payment::AuthorisationStatus s
   }
 }
 
-void count_payment(Runner::Counters& counters, const orders::PaymentDecision& decision) {
+void count_payment(const Counters& counters, const orders::PaymentDecision& decision) {
   if (decision.to != orders::State::kRejected) {
-    ++counters.payments_authorised;
+    counters.payments_authorised.increment();
   } else if (decision.card_declined) {
-    ++counters.payments_declined;
+    counters.payments_declined.increment();
   } else {
-    ++(decision.reason == orders::kReasonUnavailable ? counters.payments_unavailable
-                                                     : counters.payments_abandoned);
+    (decision.reason == orders::kReasonUnavailable ? counters.payments_unavailable
+                                                   : counters.payments_abandoned)
+        .increment();
   }
 }
 

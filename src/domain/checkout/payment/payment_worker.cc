@@ -125,9 +125,9 @@ void PaymentWorker::trim_backlog() {
       context_.services.pool, context_.config.awaiting_payments_max, database_deadline());
   record_status("trim", backlog.status());
   if (!backlog.ok()) return;
-  context_.counters.payments_waiting = static_cast<uint64_t>(backlog->orders);
-  context_.counters.payments_overdue_ms = static_cast<uint64_t>(backlog->overdue_ms);
-  context_.counters.payments_expired_early += static_cast<uint64_t>(backlog->expired_early);
+  context_.counters.payments_waiting.set(static_cast<double>(backlog->orders));
+  context_.counters.payments_overdue_seconds.set(static_cast<double>(backlog->overdue_ms) / 1'000);
+  context_.counters.payments_expired_early.increment(static_cast<uint64_t>(backlog->expired_early));
 }
 
 absl::Status PaymentWorker::mark_due(const base::OrderId& order_id, base::Deadline deadline) {

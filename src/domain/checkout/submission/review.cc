@@ -103,8 +103,9 @@ absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest
   if (!attempt) return ReviewResult::kNotInReview;  // Lost a race with another decision.
   log_decision(decision);
   context.services.histories.add(std::move(prepared.history));
-  if (approved) ++context.counters.reviews_approved;
-  if (request.decision == ReviewRequest::Decision::kDecline) ++context.counters.reviews_declined;
+  if (approved) context.counters.reviews_approved.increment();
+  if (request.decision == ReviewRequest::Decision::kDecline)
+    context.counters.reviews_declined.increment();
   if (!approved) return ReviewResult::kDecided;
   resubmit_and_record(context, {.order_id = decision.order_id,
                                 .attempt = *attempt,
@@ -128,7 +129,7 @@ absl::StatusOr<size_t> decline_overdue(Context& context, size_t limit, base::Dea
     log_decision(decision);
     context.services.histories.add(std::move(prepared.history));
     ++declined;
-    ++context.counters.reviews_overdue;
+    context.counters.reviews_overdue.increment();
   }
   return declined;
 }

@@ -82,7 +82,7 @@ TEST_F(ReviewTest, CustomerCancellationPreventsApproval) {
   EXPECT_EQ(order.reason, "canceled_by_customer");
   EXPECT_EQ(decide(true), ReviewResult::kNotInReview);
   EXPECT_EQ(services().submit_count(), 0u);
-  EXPECT_EQ(platform_->runner.counters().reviews_declined, 0u);
+  EXPECT_EQ(platform_->runner.counters().reviews_declined.value(), 0u);
 }
 
 TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
@@ -102,7 +102,7 @@ TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
   ASSERT_TRUE(clock.has_value());
   EXPECT_GE(clock->at("verification"), 5u) << "the clock includes the original checks";
   expect_order_is_replayed();
-  EXPECT_EQ(platform_->runner.counters().reviews_approved, 1u);
+  EXPECT_EQ(platform_->runner.counters().reviews_approved.value(), 1u);
 }
 
 TEST_F(ReviewTest, DeclinedOrderIsNotSubmittedAndKeepsResponse) {
@@ -182,12 +182,12 @@ TEST_F(ReviewTest, SweepDeclinesOverdueReview) {
   sql("UPDATE orders.orders SET review_until = now() - interval '1 second'");
   platform_->runner.start_workers();
   // The sweep increments the counter after its commit.
-  while (platform_->runner.counters().reviews_overdue == 0) std::this_thread::yield();
+  while (platform_->runner.counters().reviews_overdue.value() == 0) std::this_thread::yield();
   EXPECT_EQ(only_order().reason, "review_overdue");
   EXPECT_EQ(decide(true), ReviewResult::kNotInReview) << "too late";
   EXPECT_EQ(services().submit_count(), 0u);
   expect_order_is_replayed();
-  EXPECT_EQ(platform_->runner.counters().reviews_overdue, 1u);
+  EXPECT_EQ(platform_->runner.counters().reviews_overdue.value(), 1u);
 }
 
 }  // namespace

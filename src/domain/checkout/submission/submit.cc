@@ -70,7 +70,7 @@ Submitted submit(Context& context, const orders::TakenOverOrder& order, base::De
 
 void count_taken_over(Context& context, const base::OrderId& order_id, int32_t attempt,
                       std::string_view by) {
-  ++context.counters.taken_over;
+  context.counters.taken_over.increment();
   telemetry::Throttle("order_taken_over", "", 1'000, 10)
       .log(telemetry::Level::kInfo, {{"order_id", order_id.value},
                                      {"attempt", std::to_string(attempt)},

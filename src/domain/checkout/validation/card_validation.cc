@@ -70,7 +70,7 @@ ValidationReport Checkout::validate_within_card_budget(ValidationInput input) {
                          "card budget: " + base::describe(decision.status()));
   }
   if (!decision->allowed()) {
-    ++context_.counters.over_card_budget;
+    context_.counters.over_card_budget.increment();
     return not_validated(decision->kind == Kind::kPending ? "cards_pending" : "too_many_cards",
                          decision->retry_after_ms, "the client's card budget is used up");
   }

@@ -11,7 +11,8 @@
 namespace bookstore::checkout {
 
 struct DeclineReports::State : std::enable_shared_from_this<State> {
-  State(rpc::Client& fraud_in, const base::Clock& clock_in) : fraud(fraud_in), clock(clock_in) {}
+  State(rpc::Client& fraud_in, const base::Clock& clock_in, const Counters& counters_in)
+      : fraud(fraud_in), clock(clock_in), counters(counters_in) {}
 
   // Sends the next batch unless one is in flight, in which case its last response triggers the next
   // send. Every instance receives the batch, because each counts only the orders that it scored.
@@ -44,37 +45,33 @@ struct DeclineReports::State : std::enable_shared_from_this<State> {
     const std::lock_guard lock(mutex);
     delivered = delivered || ok;
     if (--pending_responses > 0) return false;
-    (delivered ? counters.sent : counters.lost) += count;
+    (delivered ? counters.decline_reports_sent : counters.decline_reports_lost).increment(count);
     return true;
   }
 
   rpc::Client& fraud;
   const base::Clock& clock;
-  mutable std::mutex mutex;  // Guards the members below. Never held during a call.
+  const Counters counters;
+  std::mutex mutex;  // Guards the members below. Never held during a call.
   std::deque<std::string> queue;
   size_t pending_responses = 0;
   bool delivered = false;  // At least one instance received the batch.
-  Counters counters;
 };
 
-DeclineReports::DeclineReports(rpc::Client& fraud, const base::Clock& clock)
-    : state_(std::make_shared<State>(fraud, clock)) {}
+DeclineReports::DeclineReports(rpc::Client& fraud, const base::Clock& clock,
+                               const Counters& counters)
+    : state_(std::make_shared<State>(fraud, clock, counters)) {}
 
 void DeclineReports::report(std::string order_id) {
   {
     const std::lock_guard lock(state_->mutex);
     if (state_->queue.size() >= kQueueMax) {
       state_->queue.pop_front();
-      ++state_->counters.lost;
+      state_->counters.decline_reports_lost.increment();
     }
     state_->queue.push_back(std::move(order_id));
   }
   state_->send();
-}
-
-DeclineReports::Counters DeclineReports::counters() const {
-  const std::lock_guard lock(state_->mutex);
-  return state_->counters;
 }
 
 }  // namespace bookstore::checkout

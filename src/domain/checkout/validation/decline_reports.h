@@ -1,11 +1,11 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <string>
 
 #include "base/clock.h"
+#include "checkout/counters.h"
 #include "rpc/client.h"
 
 namespace bookstore::checkout {
@@ -19,18 +19,13 @@ class DeclineReports {
   static constexpr size_t kQueueMax = 1'024;
   static constexpr size_t kBatchMax = 256;
 
-  // `fraud` and `clock` must outlive this object and every call that it starts.
-  DeclineReports(rpc::Client& fraud, const base::Clock& clock);
+  // `fraud`, `clock` and the registry of `counters` must outlive this object and every call that it
+  // starts.
+  DeclineReports(rpc::Client& fraud, const base::Clock& clock, const Counters& counters);
 
   // Queues a report that the order's card failed verification, tokenisation or authorisation.
   // Repeating a report has no effect. Does not block.
   void report(std::string order_id);
-
-  struct Counters {
-    // Numbers of reports that at least one instance received, and that were dropped.
-    uint64_t sent = 0, lost = 0;
-  };
-  Counters counters() const;
 
  private:
   struct State;

@@ -43,6 +43,8 @@ class DeclineReportsTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
+  telemetry::Registry metrics_;
+  const Counters counters_{metrics_};
   std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   bool open_ = false;
@@ -50,7 +52,7 @@ class DeclineReportsTest : public ::testing::Test {
   std::set<std::string> received_;
   FakeServices services_{clock_};
   rpc::Client fraud_{{"fraud", {services_.fraud}}, clock_, random_};
-  DeclineReports reports_{fraud_, clock_};
+  DeclineReports reports_{fraud_, clock_, counters_};
 };
 
 TEST_F(DeclineReportsTest, BatchesReportsQueuedDuringCall) {
@@ -69,7 +71,7 @@ TEST_F(DeclineReportsTest, DropsAndCountsOldestWhenQueueIsFull) {
   for (size_t i = 0; i < DeclineReports::kQueueMax + 7; ++i) {
     reports_.report("ord_" + std::to_string(i));
   }
-  EXPECT_EQ(reports_.counters().lost, 7u);
+  EXPECT_EQ(counters_.decline_reports_lost.value(), 7u);
   open();
   ASSERT_TRUE(wait_until([this] { return received_.size() == 1 + DeclineReports::kQueueMax; }));
   const std::lock_guard lock(mutex_);

@@ -69,7 +69,7 @@ class StepRunner {
     StepActions actions = graph_.begin();
     for (;;) {
       for (const Step step : actions.cancel) {
-        ++context_.counters.steps_cancelled;
+        context_.counters.steps_cancelled.increment();
         calls_[static_cast<size_t>(step)]->cancel();
       }
       for (const Step step : actions.start) calls_[static_cast<size_t>(step)] = start(step);
@@ -163,7 +163,7 @@ class StepRunner {
   const std::string& instance_for(Step step, const rpc::Client& client) {
     std::string& instance = instances_[static_cast<size_t>(service_of(step))];
     if (!is_init(step)) return instance;
-    if (!instance.empty()) ++context_.counters.checker_restarts;
+    if (!instance.empty()) context_.counters.checker_restarts.increment();
     instance = client.choose(instance);
     validation_.instances.insert(absl::StrCat(client.peer(), "=", instance));
     return instance;

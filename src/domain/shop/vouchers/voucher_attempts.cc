@@ -17,8 +17,14 @@ std::string random_hash_key() {
 
 }  // namespace
 
-VoucherAttempts::VoucherAttempts(const base::Clock& clock)
-    : clock_(clock), hash_key_(random_hash_key()) {}
+VoucherAttempts::VoucherAttempts(const base::Clock& clock, telemetry::Registry& metrics)
+    : clock_(clock),
+      hash_key_(random_hash_key()),
+      unknown_(metrics.counter("bookstore_voucher_codes_unknown_total",
+                               "Quotes and checkouts with an unknown voucher code.")),
+      limited_(
+          metrics.counter("bookstore_voucher_tries_limited_total",
+                          "Quotes and checkouts rejected after too many unknown voucher codes.")) {}
 
 base::DurationMs VoucherAttempts::admit(std::string_view client_ip, bool known) {
   const uint64_t client = key_of(client_ip, 32, 64), network = key_of(client_ip, 24, 48);
@@ -27,9 +33,9 @@ base::DurationMs VoucherAttempts::admit(std::string_view client_ip, bool known) 
   const base::DurationMs wait_ms =
       std::max(clients_.wait_ms(client, now_ms), networks_.wait_ms(network, now_ms));
   if (wait_ms > 0) {
-    ++counters_.limited;
+    limited_.increment();
   } else if (!known) {
-    ++counters_.unknown;
+    unknown_.increment();
     const bool under_attack = shop_.take(0, 1, now_ms) > 0;
     clients_.charge(client, under_attack ? kCostUnderAttack : 1, now_ms);
     networks_.charge(network, 1, now_ms);

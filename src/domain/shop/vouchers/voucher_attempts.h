@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <mutex>
 #include <string>
@@ -8,6 +7,7 @@
 
 #include "base/clock.h"
 #include "resilience/token_buckets.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::shop {
 
@@ -26,13 +26,8 @@ class VoucherAttempts {
   // Leaves one token, so that a shopper can still correct a typing mistake.
   static constexpr int64_t kCostUnderAttack = kClientRate.burst - 1;
 
-  struct Counters {
-    std::atomic<uint64_t> unknown{0};  // Admitted tries with an unknown code.
-    std::atomic<uint64_t> limited{0};  // Tries that were not admitted.
-  };
-
-  // `clock` must outlive this object.
-  explicit VoucherAttempts(const base::Clock& clock);
+  // `clock` and `metrics` must outlive this object.
+  VoucherAttempts(const base::Clock& clock, telemetry::Registry& metrics);
 
   // Call this after every lookup of a code, and before using its result. `known` is false for a
   // malformed, unknown or disabled code. Returns 0 if the client may learn the result. Otherwise
@@ -42,15 +37,14 @@ class VoucherAttempts {
   // skip it for a client that is already limited. Malformed addresses count as one client.
   [[nodiscard]] base::DurationMs admit(std::string_view client_ip, bool known);
 
-  const Counters& counters() const { return counters_; }
-
  private:
   uint64_t key_of(std::string_view client_ip, int ipv4_bits, int ipv6_bits) const;
 
   const base::Clock& clock_;
   const std::string hash_key_;
-  Counters counters_;
-  std::mutex mutex_;  // Guards the members below.
+  telemetry::Counter& unknown_;  // Admitted tries with an unknown code.
+  telemetry::Counter& limited_;  // Tries that were not admitted.
+  std::mutex mutex_;             // Guards the members below.
   resilience::TokenBuckets clients_{kClientRate}, networks_{kNetworkRate}, shop_{kShopRate};
 };
 

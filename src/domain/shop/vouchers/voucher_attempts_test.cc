@@ -1,5 +1,6 @@
 #include "shop/vouchers/voucher_attempts.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <thread>
@@ -20,7 +21,8 @@ class VoucherAttemptsTest : public testing::Test {
   }
 
   base::FakeClock clock_;
-  VoucherAttempts attempts_{clock_};
+  telemetry::Registry metrics_;
+  VoucherAttempts attempts_{clock_, metrics_};
 };
 
 TEST_F(VoucherAttemptsTest, KnownCodesCostNothing) {
@@ -33,8 +35,9 @@ TEST_F(VoucherAttemptsTest, LimitedClientGetsTheSameResultForKnownAndUnknownCode
   EXPECT_EQ(attempts_.admit("192.0.2.1", true), 60'000);
   EXPECT_EQ(attempts_.admit("192.0.2.1", false), 60'000);
   EXPECT_EQ(attempts_.admit("192.0.2.2", true), 0);
-  EXPECT_EQ(attempts_.counters().unknown, 10u);
-  EXPECT_EQ(attempts_.counters().limited, 3u);
+  EXPECT_THAT(metrics_.render(),
+              ::testing::HasSubstr("bookstore_voucher_codes_unknown_total 10\n"));
+  EXPECT_THAT(metrics_.render(), ::testing::HasSubstr("bookstore_voucher_tries_limited_total 3\n"));
   clock_.advance(60'000);
   EXPECT_EQ(guesses_of("192.0.2.1"), 1);
 }

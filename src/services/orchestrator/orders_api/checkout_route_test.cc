@@ -18,7 +18,7 @@ class CheckoutRouteTest : public ApiTest {
                 {{"Content-Type", content_type}, {"Idempotency-Key", "the-key-of-one-purchase"}},
                 body);
   }
-  uint64_t started() const { return platform_->backends.runner.counters().started; }
+  uint64_t started() const { return platform_->backends.runner.counters().started.value(); }
 };
 
 TEST_F(CheckoutRouteTest, InvalidFieldsReturn422WithPointers) {

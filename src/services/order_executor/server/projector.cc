@@ -22,8 +22,9 @@ bool is_intermediate(const Transition& transition) {
 
 }  // namespace
 
-Projector::Projector(Config config, Write write, const base::Clock& clock)
-    : config_(config), write_(std::move(write)), clock_(clock) {}
+Projector::Projector(Config config, Write write, const base::Clock& clock,
+                     telemetry::Registry& metrics)
+    : config_(config), write_(std::move(write)), clock_(clock), counters_{metrics} {}
 
 Projector::~Projector() {
   stop();
@@ -59,11 +60,9 @@ void Projector::clear() {
   by_due_.clear();
 }
 
-Projector::Counters Projector::counters() const {
+size_t Projector::waiting() const {
   const std::lock_guard lock(mutex_);
-  Counters now = counters_;
-  now.waiting = waiting_.size();
-  return now;
+  return waiting_.size();
 }
 
 void Projector::run() {
@@ -124,15 +123,14 @@ void Projector::write(const std::vector<orders::Transition>& batch) {
   {
     const std::lock_guard lock(mutex_);
     failures_in_a_row_ = 0;
-    ++counters_.batches;
-    counters_.applied += report->applied;
-    counters_.known += report->duplicate;
-    counters_.older += report->older;
-    counters_.illegal += report->illegal;
-    counters_.unknown += report->missing;
-    counters_.completed += finished[orders::State::kCompleted];
-    counters_.failed += finished[orders::State::kFailed];
-    counters_.canceled += finished[orders::State::kCanceled];
+    counters_.applied.increment(report->applied);
+    counters_.known.increment(report->duplicate);
+    counters_.older.increment(report->older);
+    counters_.illegal.increment(report->illegal);
+    counters_.unknown.increment(report->missing);
+    counters_.completed.increment(finished[orders::State::kCompleted]);
+    counters_.failed.increment(finished[orders::State::kFailed]);
+    counters_.canceled.increment(finished[orders::State::kCanceled]);
   }
   if (!durable.empty()) on_durable_(std::move(durable));
 }
@@ -140,7 +138,7 @@ void Projector::write(const std::vector<orders::Transition>& batch) {
 void Projector::requeue(const std::vector<orders::Transition>& batch) {
   const std::lock_guard lock(mutex_);
   ++failures_in_a_row_;
-  ++counters_.failures;
+  counters_.failures.increment();
   for (const orders::Transition& transition : batch) put_locked(transition, clock_.steady_ms());
 }
 

@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "order_executor/state_machine/order_state_machine.h"
 #include "orders/store.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::order_executor {
 
@@ -20,8 +21,8 @@ namespace bookstore::order_executor {
 // batches, using the log index as the row version. Reports durable terminal states to the node,
 // which then retires those orders, that is, drops their details from the state machine. Only the
 // newest pending transition per order is kept, so during a database outage the backlog is bounded
-// by the number of unretired orders. Owns one thread, which blocks on the database. add(), clear()
-// and counters() are thread-safe.
+// by the number of unretired orders. Owns one thread, which blocks on the database. add(), clear(),
+// waiting() and counters() are thread-safe.
 class Projector {
  public:
   struct Config {
@@ -37,19 +38,42 @@ class Projector {
     base::DurationMs retry_max_ms = 2'000;
   };
   struct Counters {
-    // Written batches, then transitions by result: row updated, already up to date, row is newer,
-    // illegal transition, no such row.
-    uint64_t batches = 0, applied = 0, known = 0, older = 0, illegal = 0, unknown = 0;
-    uint64_t failures = 0, waiting = 0;  // failed batches; orders queued now
+    using Counter = telemetry::Counter;
+
+    telemetry::Registry& metrics;
+    // Transitions by result: row updated, already up to date, row is newer, illegal transition, no
+    // such row.
+    Counter& applied = projected("applied");
+    Counter& known = projected("known");
+    Counter& older = projected("older");
+    Counter& illegal = projected("illegal");
+    Counter& unknown = projected("unknown");
     // Orders by durable terminal state. The next leader counts those again that were not retired.
-    uint64_t completed = 0, failed = 0, canceled = 0;
+    Counter& completed = finished("completed");
+    Counter& failed = finished("failed");
+    Counter& canceled = finished("canceled");
+    Counter& failures = metrics.counter("bookstore_executor_projection_failures_total",
+                                        "Projection batches that failed and are retried.");
+
+   private:
+    Counter& projected(const char* result) const {
+      return metrics.counter("bookstore_executor_projected_total",
+                             "State transitions projected to order rows, by result.",
+                             {{"result", result}});
+    }
+    Counter& finished(const char* state) const {
+      return metrics.counter("bookstore_executor_orders_finished_total",
+                             "Accepted orders that have reached a terminal state, by state.",
+                             {{"state", state}});
+    }
   };
   // Writes one batch durably. After an error the outcome is unknown, and the batch is retried.
   using Write = std::function<absl::StatusOr<orders::ProjectionReport>(
       const std::vector<orders::Transition>&, base::Deadline)>;
   using OnDurable = std::function<void(std::vector<RetiredOrder>)>;
 
-  Projector(Config config, Write write, const base::Clock& clock);
+  // `clock` and `metrics` must outlive this object.
+  Projector(Config config, Write write, const base::Clock& clock, telemetry::Registry& metrics);
   // Calls stop().
   ~Projector();
   Projector(const Projector&) = delete;
@@ -68,7 +92,9 @@ class Projector {
   // Drops the pending transitions. A leader that resumes projects its orders again.
   void clear();
 
-  Counters counters() const;
+  // Returns the number of orders with a pending transition.
+  size_t waiting() const;
+  const Counters& counters() const { return counters_; }
 
  private:
   struct Pending {
@@ -85,6 +111,7 @@ class Projector {
   const Config config_;
   const Write write_;
   const base::Clock& clock_;
+  const Counters counters_;
   OnDurable on_durable_;
   std::thread thread_;
 
@@ -92,7 +119,6 @@ class Projector {
   std::condition_variable changed_;
   std::map<base::OrderId, Pending> waiting_;
   std::set<std::pair<base::SteadyMs, base::OrderId>> by_due_;  // the same orders as waiting_
-  Counters counters_;
   uint32_t failures_in_a_row_ = 0;
   bool stopping_ = false;
 };

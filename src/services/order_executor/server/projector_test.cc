@@ -58,6 +58,10 @@ class Rows {
     std::unique_lock lock(mutex_);
     return changed_.wait_for(lock, std::chrono::seconds(20), [&] { return writes_ >= count; });
   }
+  int writes() {
+    const std::lock_guard lock(mutex_);
+    return writes_;
+  }
   State state(const std::string& id) {
     const std::lock_guard lock(mutex_);
     return rows_.at(id).state;
@@ -99,7 +103,8 @@ std::vector<Transition> transition_to(const std::string& id, State to, uint64_t 
 TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   Rows rows;
   base::SystemClock clock;
-  Projector projector({}, rows.write(), clock);
+  telemetry::Registry metrics;
+  Projector projector({}, rows.write(), clock, metrics);
   projector.start(rows.on_durable());
   projector.add(transition_to("attention", State::kNeedsAttention, 1));
   projector.add(transition_to("done", State::kCompleted, 2));
@@ -109,15 +114,16 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   std::vector<std::string> durable = rows.durable();
   std::ranges::sort(durable);  // The order depends on the batches.
   EXPECT_EQ(durable, (std::vector<std::string>{"canceled", "done"}));
-  EXPECT_EQ(projector.counters().completed, 1u);
-  EXPECT_EQ(projector.counters().failed, 0u);
-  EXPECT_EQ(projector.counters().canceled, 1u);
+  EXPECT_EQ(projector.counters().completed.value(), 1u);
+  EXPECT_EQ(projector.counters().failed.value(), 0u);
+  EXPECT_EQ(projector.counters().canceled.value(), 1u);
 }
 
 TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {
   Rows rows;
   base::SystemClock clock;
-  Projector projector({}, rows.write(), clock);
+  telemetry::Registry metrics;
+  Projector projector({}, rows.write(), clock, metrics);
   projector.start(rows.on_durable());
   // the fake table does not confirm this row
   projector.add(transition_to("rejected", State::kCompleted, 1));
@@ -126,28 +132,31 @@ TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {
   projector.stop();
   EXPECT_EQ(rows.durable(), std::vector<std::string>{"done"});
   EXPECT_EQ(rows.accept_before("done"), 77);
-  EXPECT_EQ(projector.counters().completed, 1u);
+  EXPECT_EQ(projector.counters().completed.value(), 1u);
 }
 
 TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
   Rows rows;
   rows.fail(2);
   base::SystemClock clock;
-  Projector projector({.intermediate_delay_ms = 1, .retry_min_ms = 1}, rows.write(), clock);
+  telemetry::Registry metrics;
+  Projector projector({.intermediate_delay_ms = 1, .retry_min_ms = 1}, rows.write(), clock,
+                      metrics);
   projector.add(transition_to("a", State::kAccepted, 1));
   projector.start(rows.on_durable());
   ASSERT_TRUE(rows.wait_writes(1));
   projector.add(transition_to("a", State::kCompleted, 9));
   ASSERT_TRUE(rows.wait_durable(1));
   EXPECT_EQ(rows.state("a"), State::kCompleted);
-  EXPECT_EQ(projector.counters().failures, 2u);
-  EXPECT_EQ(projector.counters().waiting, 0u);
+  EXPECT_EQ(projector.counters().failures.value(), 2u);
+  EXPECT_EQ(projector.waiting(), 0u);
 }
 
 TEST(Projector, PromptOrderIsWrittenOnceWithItsTerminalState) {
   Rows rows;
   base::SystemClock clock;
-  Projector projector({.intermediate_delay_ms = 600'000}, rows.write(), clock);
+  telemetry::Registry metrics;
+  Projector projector({.intermediate_delay_ms = 600'000}, rows.write(), clock, metrics);
   projector.add(transition_to("a", State::kAccepted, 1));
   projector.add(transition_to("a", State::kExecuting, 2, State::kAccepted));
   projector.add(transition_to("resumed", State::kExecuting, 3, State::kNeedsAttention));
@@ -155,31 +164,34 @@ TEST(Projector, PromptOrderIsWrittenOnceWithItsTerminalState) {
   projector.add(transition_to("b", State::kCompleted, 5));
   projector.start(rows.on_durable());
   ASSERT_TRUE(rows.wait_durable(1));
-  EXPECT_EQ(projector.counters().applied, 3u);
-  EXPECT_EQ(projector.counters().waiting, 1u);
+  EXPECT_EQ(projector.counters().applied.value(), 3u);
+  EXPECT_EQ(projector.waiting(), 1u);
   projector.add(transition_to("a", State::kCompleted, 6));
   ASSERT_TRUE(rows.wait_durable(2));
-  EXPECT_EQ(projector.counters().applied, 4u);
+  EXPECT_EQ(projector.counters().applied.value(), 4u);
 }
 
 TEST(Projector, BatchSizeIsBounded) {
   Rows rows;
   base::SystemClock clock;
-  Projector projector({}, rows.write(), clock);
+  telemetry::Registry metrics;
+  Projector projector({}, rows.write(), clock, metrics);
   for (int i = 0; i < 200; ++i) {
     projector.add(transition_to(std::to_string(i), State::kFailed, 1 + static_cast<uint64_t>(i)));
   }
   projector.start(rows.on_durable());
   ASSERT_TRUE(rows.wait_durable(200));
   EXPECT_EQ(rows.largest(), orders::Store::kBatchMax);
-  EXPECT_LE(projector.counters().batches, 8u);
+  EXPECT_LE(rows.writes(), 8);
 }
 
 TEST(Projector, StopsDuringDatabaseOutage) {
   Rows rows;
   rows.fail(1'000'000);
   base::SystemClock clock;
-  Projector projector({.retry_min_ms = 60'000, .retry_max_ms = 60'000}, rows.write(), clock);
+  telemetry::Registry metrics;
+  Projector projector({.retry_min_ms = 60'000, .retry_max_ms = 60'000}, rows.write(), clock,
+                      metrics);
   projector.start(rows.on_durable());
   projector.add(transition_to("a", State::kCompleted, 1));
   ASSERT_TRUE(rows.wait_writes(1));

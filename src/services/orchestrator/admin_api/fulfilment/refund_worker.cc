@@ -96,7 +96,8 @@ absl::StatusOr<fulfilment::Record> sync_refunds(const RouteContext& context,
                                           context.deadline_after(RouteContext::kAdminTimeoutMs));
 }
 
-RefundWorker::RefundWorker(const RouteContext& context) : context_(context) {
+RefundWorker::RefundWorker(const RouteContext& context, telemetry::Registry& metrics)
+    : context_(context), metrics_(metrics) {
   // The pool logs a database outage.
   leases_.start({.thread_name = "refunds"},
                 [this] { return lease_due_orders().value_or(kRefundOutageMs); });
@@ -105,10 +106,11 @@ RefundWorker::RefundWorker(const RouteContext& context) : context_(context) {
 absl::StatusOr<base::DurationMs> RefundWorker::lease_due_orders() {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto summary,
                              fulfilment::read_refund_summary(context_.pool, database_deadline()));
-  {
-    const std::lock_guard lock(mutex_);
-    summary_ = summary;
-  }
+  failed_.set(static_cast<double>(summary.failed));
+  unknown_.set(static_cast<double>(summary.unknown));
+  overdue_.set(static_cast<double>(summary.overdue));
+  unmatched_.set(static_cast<double>(summary.unmatched));
+  open_disputes_.set(static_cast<double>(summary.open_disputes));
   const base::DurationMs next_ms = summary.next_sync_ms.value_or(kRefundIdleMs);
   if (next_ms > 0) return std::min(next_ms, kRefundIdleMs);
   if (leases_.free_threads() == 0) return kRefundIdleMs;  // The end of a sync causes a poll.
@@ -128,10 +130,10 @@ void RefundWorker::run_lease(const fulfilment::SyncLease& lease) {
   const absl::StatusOr<fulfilment::Record> record = sync_order(lease.order_id);
   std::optional<base::DurationMs> delay_ms = 0;
   if (record.ok()) {
-    ++syncs_;
+    syncs_.increment();
     delay_ms = fulfilment::next_sync_delay_ms(*record, lease.tries);
   } else if (!absl::IsAborted(record.status()) || lease.tries > 0) {
-    ++failures_;
+    failures_.increment();
     log_refund_sync_failure(lease.order_id, record.status());
     delay_ms = fulfilment::sync_retry_delay_ms(lease.tries);
   }
@@ -158,29 +160,15 @@ base::Deadline RefundWorker::database_deadline() const {
   return context_.deadline_after(RouteContext::kAdminTimeoutMs);
 }
 
-void RefundWorker::export_metrics(telemetry::Registry& metrics) const {
-  using Summary = fulfilment::RefundSummary;
-  const auto value_of = [this](int64_t Summary::*count) {
-    return [this, count] {
-      const std::lock_guard lock(mutex_);
-      return static_cast<double>(summary_.*count);
-    };
-  };
-  for (const auto& [problem, count] : {std::pair{"failed", &Summary::failed},
-                                       {"unknown", &Summary::unknown},
-                                       {"overdue", &Summary::overdue},
-                                       {"unmatched", &Summary::unmatched}}) {
-    metrics.export_gauge("bookstore_refunds_unresolved",
-                         "Refunds of the whole shop that need an operator.", {{"problem", problem}},
-                         value_of(count));
-  }
-  metrics.export_gauge("bookstore_disputes_open", "Open disputes of the whole shop.", {},
-                       value_of(&Summary::open_disputes));
-  for (const auto& [result, count] : {std::pair{"ok", &syncs_}, {"failed", &failures_}}) {
-    metrics.export_counter("bookstore_refund_syncs_total",
-                           "Syncs of an order's refunds and disputes, by result.",
-                           {{"result", result}}, [count = count] { return count->load(); });
-  }
+telemetry::Counter& RefundWorker::syncs(const char* result) const {
+  return metrics_.counter("bookstore_refund_syncs_total",
+                          "Syncs of an order's refunds and disputes, by result.",
+                          {{"result", result}});
+}
+
+telemetry::Gauge& RefundWorker::unresolved(const char* problem) const {
+  return metrics_.gauge("bookstore_refunds_unresolved",
+                        "Refunds of the whole shop that need an operator.", {{"problem", problem}});
 }
 
 }  // namespace bookstore::orchestrator

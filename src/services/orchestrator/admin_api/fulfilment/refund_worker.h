@@ -1,9 +1,5 @@
 #pragma once
 
-#include <atomic>
-#include <cstdint>
-#include <mutex>
-
 #include "absl/status/statusor.h"
 #include "base/concurrency/lease_worker.h"
 #include "fulfilment/refund_sync.h"
@@ -25,13 +21,12 @@ class RefundWorker {
  public:
   static constexpr size_t kThreads = 8;
 
-  // Starts the worker. `context` must outlive it. The destructor waits for the calls in flight.
-  explicit RefundWorker(const RouteContext& context);
+  // Starts the worker. `context` and `metrics` must outlive it. The destructor waits for the calls
+  // in flight.
+  RefundWorker(const RouteContext& context, telemetry::Registry& metrics);
 
   // Looks for due orders now. Does not block.
   void wake() { leases_.wake(); }
-  // `metrics` must not be rendered after this object is destroyed.
-  void export_metrics(telemetry::Registry& metrics) const;
 
  private:
   // Returns the delay until its next call.
@@ -39,11 +34,19 @@ class RefundWorker {
   void run_lease(const fulfilment::SyncLease& lease);
   absl::StatusOr<fulfilment::Record> sync_order(const base::OrderId& order_id);
   base::Deadline database_deadline() const;
+  telemetry::Counter& syncs(const char* result) const;
+  telemetry::Gauge& unresolved(const char* problem) const;
 
   const RouteContext& context_;
-  std::atomic<uint64_t> syncs_{0}, failures_{0};
-  mutable std::mutex mutex_;  // Guards summary_.
-  fulfilment::RefundSummary summary_;
+  telemetry::Registry& metrics_;
+  telemetry::Counter& syncs_ = syncs("ok");
+  telemetry::Counter& failures_ = syncs("failed");
+  telemetry::Gauge& failed_ = unresolved("failed");
+  telemetry::Gauge& unknown_ = unresolved("unknown");
+  telemetry::Gauge& overdue_ = unresolved("overdue");
+  telemetry::Gauge& unmatched_ = unresolved("unmatched");
+  telemetry::Gauge& open_disputes_ =
+      metrics_.gauge("bookstore_disputes_open", "Open disputes of the whole shop.");
   base::LeaseWorker leases_{{{"refund-sync", kThreads}}};
 };
 

@@ -50,14 +50,14 @@ int main(int argc, char** argv) {
   process.readiness().add_warning("fraud_key", [&] { return key_watch.issue(); });
   fraud_detection::RulesWatch watch(rules,
                                     [&](const auto& status) { service.on_rules_reloaded(status); });
-  // The history thread needs one connection.
+  // The attempt history's reads and writes share one connection.
   postgres::Pool pool({*database, 1}, process.clock());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   if (!process.wait_until("schema", [&] { return postgres::check_schema_version(pool); })) return 0;
   fraud_detection::History history(pool, fraud_detection::history_config(options),
+                                   process.metrics(),
                                    [&](const auto& page) { service.load(page); });
   service.use_history(history);
-  fraud_detection::export_metrics(history, process.metrics());
   // A separate pool, so that an operator's request cannot delay the attempt history.
   postgres::Pool store_pool({*database, 2}, process.clock());
   fraud_detection::StoredState stored(store_pool, process.metrics());

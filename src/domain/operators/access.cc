@@ -1,6 +1,6 @@
 #include "operators/access.h"
 
-#include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/status.h"
@@ -32,7 +32,13 @@ Access::Access(const std::string& conninfo, const crypto::Secret& file_token,
       random_(random),
       pool_({conninfo, 1}, clock),
       authenticator_(platform_key),
-      file_token_hash_(crypto::sha256(file_token.reveal())) {
+      file_token_hash_(crypto::sha256(file_token.reveal())),
+      entries_({kEntriesPerWrite, kPendingMax, base::Overflow::kDropNewest}, clock,
+               std::bind_front(append_audit_entries, std::ref(pool_))),
+      ended_sessions_({kPendingMax, kPendingMax, base::Overflow::kDropNewest}, clock,
+                      [this](const std::vector<std::string>& ids, base::Deadline until) {
+                        return pool_.query(kEndSessions, {ids}, until).status();
+                      }) {
   authenticator_.set_tokens({{.name = "admin", .hash = file_token_hash_, .scopes = all_scopes()}});
 }
 
@@ -76,8 +82,7 @@ void Access::set_file_token(const crypto::Secret& file_token) {
 
 void Access::end_session(const Session& session) {
   authenticator_.end_sessions({session.id}, clock_.wall_ms());
-  const std::lock_guard lock(mutex_);
-  if (ended_sessions_.size() < kPendingMax) ended_sessions_.push_back(session.id);
+  ended_sessions_.add(session.id);
   task_.wake();
 }
 
@@ -90,19 +95,9 @@ void Access::record(AuditEntry entry) {
                   {"action", entry.action},
                   {"target", entry.target},
                   {"result", entry.result}});
-  const std::lock_guard lock(mutex_);
-  if (entries_.size() >= kPendingMax) {
-    ++dropped_entries_;
-    telemetry::Throttle("audit_entries_dropped", "", 60'000).log(telemetry::Level::kError);
-    return;
-  }
-  entries_.push_back(std::move(entry));
-  task_.wake();
-}
-
-size_t Access::pending_entries() const {
-  const std::lock_guard lock(mutex_);
-  return entries_.size();
+  if (entries_.add(std::move(entry))) return task_.wake();
+  ++dropped_entries_;
+  telemetry::Throttle("audit_entries_dropped", "", 60'000).log(telemetry::Level::kError);
 }
 
 base::Deadline Access::deadline() const {
@@ -129,21 +124,10 @@ absl::Status Access::read() {
   return absl::OkStatus();
 }
 
-// Items stay in their queues until they are stored. Other threads only append.
 absl::Status Access::write() {
-  std::unique_lock lock(mutex_);
-  const std::vector<std::string> sessions = ended_sessions_;
-  std::vector<AuditEntry> entries;
-  std::copy_n(entries_.begin(), std::min(entries_.size(), kEntriesPerWrite),
-              std::back_inserter(entries));
-  lock.unlock();
-  if (!sessions.empty())
-    BOOKSTORE_RETURN_IF_ERROR(pool_.query(kEndSessions, {sessions}, deadline()).status());
-  if (!entries.empty()) BOOKSTORE_RETURN_IF_ERROR(append_audit_entries(pool_, entries, deadline()));
-  lock.lock();
-  ended_sessions_.erase(ended_sessions_.begin(), ended_sessions_.begin() + std::ssize(sessions));
-  entries_.erase(entries_.begin(), entries_.begin() + std::ssize(entries));
-  if (!entries_.empty()) task_.wake();
+  BOOKSTORE_RETURN_IF_ERROR(ended_sessions_.write_batch(deadline()));
+  BOOKSTORE_RETURN_IF_ERROR(entries_.write_batch(deadline()));
+  if (entries_.size() > 0) task_.wake();
   return absl::OkStatus();
 }
 

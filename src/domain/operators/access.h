@@ -3,9 +3,9 @@
 #include <atomic>
 #include <mutex>
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
+#include "base/concurrency/batch_writer.h"
 #include "base/concurrency/periodic_task.h"
 #include "base/random.h"
 #include "crypto/secret.h"
@@ -47,7 +47,7 @@ class Access {
   // Sets the entry's id and time, writes it to the service log and queues it for the database. If
   // kPendingMax entries are queued, it is only logged.
   void record(AuditEntry entry);
-  size_t pending_entries() const;
+  size_t pending_entries() const { return entries_.size(); }
   uint64_t dropped_entries() const { return dropped_entries_; }
 
  private:
@@ -67,10 +67,11 @@ class Access {
   std::mutex synchronize_mutex_;
   base::SteadyMs next_deletion_ms_ = 0;
   std::string registered_hash_;
-  mutable std::mutex mutex_;  // Guards the fields below.
+  std::mutex mutex_;  // Guards file_token_hash_.
   std::string file_token_hash_;
-  std::vector<AuditEntry> entries_;
-  std::vector<std::string> ended_sessions_;
+  // synchronize() writes these, so that they never compete with a read for the connection.
+  base::BatchWriter<AuditEntry> entries_;
+  base::BatchWriter<std::string> ended_sessions_;
   base::PeriodicTask task_;
 };
 

@@ -108,9 +108,9 @@ TEST_F(HistoryRows, WriterFlushesQueueOnDestruction) {
 }
 
 TEST_F(HistoryRows, WriterDropsAndCountsRowsWhenQueueIsFull) {
-  HistoryWriter writer({.orders_max = 100, .linger_ms = 60'000, .rows_max = 1}, database().pool());
+  HistoryWriter writer({.batch_max = 100, .linger_ms = 60'000, .rows_max = 1}, database().pool());
   for (int i = 0; i < 3; ++i) writer.add({"ord", 1, "fraud", "events"});
-  EXPECT_EQ(writer.counters().dropped, 2u);
+  EXPECT_EQ(writer.dropped_rows(), 2u);
 }
 
 }  // namespace

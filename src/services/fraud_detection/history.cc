@@ -77,19 +77,28 @@ Attempt read_attempt(const postgres::Row& row) {
 
 }  // namespace
 
-History::History(postgres::Pool& pool, Config config, PageCallback loaded)
+History::History(postgres::Pool& pool, Config config, telemetry::Registry& metrics,
+                 PageCallback loaded)
     : pool_(pool),
       config_(std::move(config)),
       on_page_(std::move(loaded)),
-      thread_([this] { run(); }) {}
-
-History::~History() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  wake_.notify_all();
-  thread_.join();
+      written_(metrics.counter("bookstore_fraud_history_written_total",
+                               "Attempts and declines written to the database.")),
+      dropped_(metrics.counter("bookstore_fraud_history_dropped_total",
+                               "Attempts and declines dropped because the write queue was full.")),
+      failures_(metrics.counter("bookstore_fraud_history_failures_total",
+                                "Failed database reads and writes.")),
+      loaded_(
+          metrics.counter("bookstore_fraud_history_loaded_total", "Attempts loaded at startup.")),
+      polled_(metrics.counter("bookstore_fraud_history_shared_total",
+                              "Attempts read by polling for shared counters.")),
+      writer_({config_.batch_max, config_.queue_max, base::Overflow::kDropOldest}, pool.clock(),
+              std::bind_front(&History::write, this)) {
+  metrics.export_gauge("bookstore_fraud_history_queued",
+                       "Attempts and declines in the write queue.", {},
+                       [this] { return static_cast<double>(writer_.size()); });
+  reader_.start({.thread_name = "attempt-reader"},
+                [this](const std::stop_token&) { return run(); });
 }
 
 void History::record(const Attempt& attempt) {
@@ -101,23 +110,11 @@ void History::decline(Declined declined) {
 }
 
 void History::enqueue(Item item) {
-  bool wake = false;
-  uint64_t dropped = 0;
-  {
-    const std::lock_guard lock(mutex_);
-    wake = queue_.empty() || queue_.size() + 1 == config_.batch_max;
-    if (queue_.size() >= config_.queue_max) {
-      queue_.pop_front();
-      dropped = ++stats_.dropped;
-    }
-    queue_.push_back(std::move(item));
-  }
-  if (dropped > 0) {
-    telemetry::Throttle("attempts_dropped", "", kDroppedLogIntervalMs)
-        .log(telemetry::Level::kWarning,
-             {{"queued", std::to_string(config_.queue_max)}, {"dropped", std::to_string(dropped)}});
-  }
-  if (wake) wake_.notify_one();
+  if (writer_.add(std::move(item))) return;
+  dropped_.increment();
+  telemetry::Throttle("attempts_dropped", "", kDroppedLogIntervalMs)
+      .log(telemetry::Level::kWarning, {{"queued", std::to_string(config_.queue_max)},
+                                        {"dropped", std::to_string(dropped_.value())}});
 }
 
 std::string History::degraded_reason() const {
@@ -125,117 +122,53 @@ std::string History::degraded_reason() const {
   return last_error_.empty() ? poll_error_ : last_error_;
 }
 
-History::Stats History::stats() const {
-  const std::lock_guard lock(mutex_);
-  Stats result = stats_;
-  result.queued = queue_.size();
-  return result;
-}
-
 bool History::wait_until_idle(base::Deadline deadline) {
   std::unique_lock lock(mutex_);
-  const auto is_idle = [this] { return is_loaded_ && queue_.empty() && !writing_; };
-  return idle_.wait_for(lock, std::chrono::milliseconds(deadline.remaining_ms(pool_.clock())),
-                        is_idle);
+  const std::chrono::milliseconds timeout(deadline.remaining_ms(pool_.clock()));
+  if (!load_finished_.wait_for(lock, timeout, [this] { return is_loaded_; })) return false;
+  lock.unlock();
+  return writer_.wait_until_empty(deadline);
 }
 
 void History::record_result(const absl::Status& status, const char* action) {
   outages().record("", status.ok() ? status : base::annotate(status, action),
                    pool_.clock().steady_ms());
   const std::lock_guard lock(mutex_);
-  if (!status.ok()) ++stats_.failures;
+  if (!status.ok()) failures_.increment();
   last_error_ = status.ok() ? std::string() : base::str(status.message());
 }
 
-void History::run() {
-  base::SteadyMs sweep_at_ms = 0;
-  for (;;) {
-    if (!is_loaded_) initial_load();
-    const base::SteadyMs now_ms = pool_.clock().steady_ms();
-    if (is_loaded_ && now_ms >= sweep_at_ms) {
-      sweep_at_ms = now_ms + kSweepIntervalMs;
-      const absl::Status status = sweep();
-      if (!status.ok()) record_result(status, "deleting expired attempts");
-    }
-    if (is_loaded_ && until_next_poll_ms() == 0) poll();
-    std::vector<Item> batch;
-    if (!next_batch(batch)) return;
-    if (batch.empty()) continue;
-    const absl::Status status = write(batch);
-    record_result(status, "writing");
-    if (!finish_batch(std::move(batch), status.ok())) return;
+base::DurationMs History::run() {
+  if (!is_loaded_ && !initial_load()) return kRetryMs;
+  if (const base::SteadyMs now_ms = pool_.clock().steady_ms(); now_ms >= sweep_at_ms_) {
+    sweep_at_ms_ = now_ms + kSweepIntervalMs;
+    const absl::Status status = sweep();
+    if (!status.ok()) record_result(status, "deleting expired attempts");
   }
+  if (config_.poll_interval_ms == 0) return kSweepIntervalMs;
+  poll();
+  return config_.poll_interval_ms;
 }
 
-void History::initial_load() {
+bool History::initial_load() {
   const absl::Status status = load();
   record_result(status, "loading");
-  if (!status.ok()) return;
-  {
-    const std::lock_guard lock(mutex_);
-    is_loaded_ = true;
-  }
-  idle_.notify_all();
-}
-
-base::DurationMs History::until_next_poll_ms() const {
-  if (config_.poll_interval_ms == 0) return kSweepIntervalMs;
-  return std::max<base::DurationMs>(0, next_poll_ms_ - pool_.clock().steady_ms());
+  if (!status.ok()) return false;
+  base::DurationMs linger_ms = config_.flush_ms;
+  if (config_.poll_interval_ms > 0) linger_ms = std::min(linger_ms, config_.poll_interval_ms);
+  writer_.start("attempt-writer", {.linger_ms = linger_ms, .retry_ms = kRetryMs});
+  const std::lock_guard lock(mutex_);
+  is_loaded_ = true;
+  load_finished_.notify_all();
+  return true;
 }
 
 void History::poll() {
   const absl::Status status = read_new_rows();
-  next_poll_ms_ = pool_.clock().steady_ms() + config_.poll_interval_ms;
   const std::lock_guard lock(mutex_);
-  if (!status.ok()) ++stats_.failures;
+  if (!status.ok()) failures_.increment();
   poll_error_ =
       status.ok() ? "" : "polling the attempts of other instances: " + base::str(status.message());
-}
-
-// Waits for the first item, then up to `flush_ms` for more, and moves them into `batch`, which
-// stays empty on a timeout. Returns false if the thread should exit.
-bool History::next_batch(std::vector<Item>& batch) {
-  const auto wait_limit = [this](base::DurationMs wait_ms) {
-    return std::chrono::milliseconds(std::min(wait_ms, until_next_poll_ms()));
-  };
-  std::unique_lock lock(mutex_);
-  wake_.wait_for(lock,
-                 is_loaded_ ? wait_limit(kSweepIntervalMs) : std::chrono::milliseconds(kRetryMs),
-                 [this] { return stopping_ || (is_loaded_ && !queue_.empty()); });
-  if (!queue_.empty() && is_loaded_) {
-    wake_.wait_for(lock, wait_limit(config_.flush_ms),
-                   [this] { return stopping_ || queue_.size() >= config_.batch_max; });
-  }
-  if (stopping_ && (queue_.empty() || !is_loaded_)) return false;
-  while (is_loaded_ && !queue_.empty() && batch.size() < config_.batch_max) {
-    batch.push_back(std::move(queue_.front()));
-    queue_.pop_front();
-  }
-  writing_ = !batch.empty();
-  return true;
-}
-
-// Updates the queue after a write. A failed batch returns to the front of the queue, as far as it
-// fits, and is retried after a delay. Returns false if the thread should exit.
-bool History::finish_batch(std::vector<Item> batch, bool written) {
-  std::unique_lock lock(mutex_);
-  writing_ = false;
-  if (written) {
-    stats_.written += batch.size();
-    lock.unlock();
-    idle_.notify_all();
-    return true;
-  }
-  if (stopping_) return false;
-  for (auto item = batch.rbegin(); item != batch.rend(); ++item) {
-    if (queue_.size() < config_.queue_max) {
-      queue_.push_front(std::move(*item));
-    } else {
-      ++stats_.dropped;
-    }
-  }
-  wake_.wait_for(lock, std::chrono::milliseconds(kRetryMs), [this] { return stopping_; });
-  return true;
 }
 
 absl::Status History::load() {
@@ -247,7 +180,7 @@ absl::Status History::load() {
                              pool_.query(kOldest, {config_.load_max}, deadline()));
   const int64_t at_ms =
       std::max(oldest[0].int64("at_ms"), pool_.clock().wall_ms() - config_.retention_ms);
-  BOOKSTORE_RETURN_IF_ERROR(read_pages(kPage, at_ms, INT64_MIN, &Stats::loaded));
+  BOOKSTORE_RETURN_IF_ERROR(read_pages(kPage, at_ms, INT64_MIN, loaded_));
   watermark_.on_read(snapshot[0].int64("oldest"), snapshot[0].int64("next"),
                      pool_.clock().steady_ms());
   return absl::OkStatus();
@@ -259,7 +192,7 @@ absl::Status History::read_new_rows() {
   const auto deadline = base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto snapshot, pool_.query(kSnapshot, {}, deadline));
   BOOKSTORE_RETURN_IF_ERROR(
-      read_pages(kNewRows, watermark_.next_read_from() - 1, INT64_MAX, &Stats::polled));
+      read_pages(kNewRows, watermark_.next_read_from() - 1, INT64_MAX, polled_));
   watermark_.on_read(snapshot[0].int64("oldest"), snapshot[0].int64("next"),
                      pool_.clock().steady_ms());
   return absl::OkStatus();
@@ -267,7 +200,7 @@ absl::Status History::read_new_rows() {
 
 // Reads all rows after the keyset cursor (mark, intent) and passes them to the callback in pages.
 absl::Status History::read_pages(const postgres::Statement& next_page, int64_t mark, int64_t intent,
-                                 uint64_t Stats::*count) {
+                                 telemetry::Counter& count) {
   for (;;) {
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto rows, pool_.query(next_page, {mark, intent, kPageRows},
@@ -283,14 +216,13 @@ absl::Status History::read_pages(const postgres::Statement& next_page, int64_t m
     on_page_(page);
     mark = rows[rows.rows() - 1].int64("mark");
     intent = to_bigint(page.attempts.back().intent);
-    const std::lock_guard lock(mutex_);
-    stats_.*count += page.attempts.size();
+    count.increment(page.attempts.size());
     if (static_cast<int64_t>(page.attempts.size()) < kPageRows) return absl::OkStatus();
-    if (stopping_) return absl::CancelledError("stopping");
+    if (reader_.stop_requested()) return absl::CancelledError("stopping");
   }
 }
 
-absl::Status History::write(const std::vector<Item>& items) {
+absl::Status History::write(const std::vector<Item>& items, base::Deadline deadline) {
   std::vector<int64_t> intent, order, at, card, email, address, network, recipient, currency,
       amount;
   std::vector<int64_t> declined, declined_at;
@@ -314,18 +246,20 @@ absl::Status History::write(const std::vector<Item>& items) {
     currency.push_back(attempt.currency);
     amount.push_back(attempt.amount_minor);
   }
-  return postgres::in_transaction(pool_, base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs),
-                                  [&](postgres::Transaction& transaction) -> absl::Status {
-                                    postgres::Batch batch = transaction.batch();
-                                    if (!intent.empty()) {
-                                      batch.add(kInsert, {intent, order, at, card, email, address,
-                                                          network, recipient, currency, amount});
-                                    }
-                                    if (!declined.empty())
-                                      batch.add(kDecline, {declined, declined_at});
-                                    return batch.run(transaction.deadline()).status();
-                                  },
-                                  {.durability = postgres::Durability::kRelaxed});
+  const auto store = [&](postgres::Transaction& transaction) -> absl::Status {
+    postgres::Batch batch = transaction.batch();
+    if (!intent.empty()) {
+      batch.add(kInsert,
+                {intent, order, at, card, email, address, network, recipient, currency, amount});
+    }
+    if (!declined.empty()) batch.add(kDecline, {declined, declined_at});
+    return batch.run(transaction.deadline()).status();
+  };
+  absl::Status status = postgres::in_transaction(pool_, deadline, store,
+                                                 {.durability = postgres::Durability::kRelaxed});
+  record_result(status, "writing");
+  if (status.ok()) written_.increment(items.size());
+  return status;
 }
 
 absl::Status History::sweep() {

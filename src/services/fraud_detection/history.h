@@ -2,18 +2,19 @@
 
 #include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "base/concurrency/batch_writer.h"
+#include "base/concurrency/periodic_task.h"
 #include "base/deadline.h"
 #include "fraud_detection/counters.h"
 #include "fraud_detection/read_watermark.h"
 #include "postgres/pool.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::fraud_detection {
 
@@ -23,7 +24,7 @@ namespace bookstore::fraud_detection {
 // If several instances share the table, it also polls for their rows, so that all counters
 // converge. record() and decline() never block on the database. While it is unavailable, items are
 // queued and retried every second; beyond `queue_max` items are dropped, oldest first. Dropped
-// items remain in the in-memory counters until a restart. Owns a background thread. Thread-safe.
+// items remain in the in-memory counters until a restart. Owns two threads. Thread-safe.
 class History {
  public:
   struct Config {
@@ -50,21 +51,11 @@ class History {
     std::vector<std::pair<uint64_t, base::WallMs>> declined_orders;
   };
   using PageCallback = std::function<void(const Page&)>;
-  // Totals since construction: items written and dropped, failed database operations, and attempts
-  // read at startup (`loaded`) and by polling (`polled`). `queued` is the current queue length.
-  struct Stats {
-    uint64_t written = 0, dropped = 0, failures = 0, loaded = 0, polled = 0;
-    size_t queued = 0;
-  };
 
-  // Starts the background thread, which runs `loaded` with no lock held. `pool` must outlive this
-  // object.
-  History(postgres::Pool& pool, Config config, PageCallback loaded);
-  // Writes the queued items if the initial load has finished, and stops at the first failed write.
-  // Each database operation has a 5 s timeout.
-  ~History();
-  History(const History&) = delete;
-  History& operator=(const History&) = delete;
+  // Starts the reading thread, which runs `loaded` with no lock held. `pool` and `metrics` must
+  // outlive this object, and `metrics` must not be rendered afterwards. If the initial load has
+  // finished, the destructor tries for up to 5 s to write the queued items.
+  History(postgres::Pool& pool, Config config, telemetry::Registry& metrics, PageCallback loaded);
 
   // These queue an attempt or a decline for writing. Items with intent 0 are ignored.
   void record(const Attempt& attempt);
@@ -76,7 +67,6 @@ class History {
   // Blocks until the initial load has finished and all queued items are written. Returns false if
   // the deadline passes first.
   bool wait_until_idle(base::Deadline deadline);
-  Stats stats() const;
 
  private:
   struct Item {
@@ -84,38 +74,37 @@ class History {
     Attempt attempt;
     Declined declined;
   };
-  void run();
-  void initial_load();
+  // Loads, sweeps and polls. Returns the delay until its next call.
+  base::DurationMs run();
+  bool initial_load();
   void poll();
-  base::DurationMs until_next_poll_ms() const;
-  bool next_batch(std::vector<Item>& batch);
-  bool finish_batch(std::vector<Item> batch, bool written);
   void enqueue(Item item);
   absl::Status load();
   absl::Status read_new_rows();
   absl::Status read_pages(const postgres::Statement& next_page, int64_t mark, int64_t intent,
-                          uint64_t Stats::*count);
-  absl::Status write(const std::vector<Item>& items);
+                          telemetry::Counter& count);
+  absl::Status write(const std::vector<Item>& items, base::Deadline deadline);
   absl::Status sweep();
   void record_result(const absl::Status& status, const char* action);
 
   postgres::Pool& pool_;
   const Config config_;
   const PageCallback on_page_;
-  mutable std::mutex mutex_;  // Guards the members below, except thread_ and where noted.
-  std::condition_variable wake_;
-  std::condition_variable idle_;
-  std::deque<Item> queue_;
-  bool is_loaded_ = false;  // Written only by the background thread, which may read it unlocked.
-  bool writing_ = false;
-  bool stopping_ = false;
-  // The next two members are used only by the background thread.
+  telemetry::Counter& written_;
+  telemetry::Counter& dropped_;
+  telemetry::Counter& failures_;
+  telemetry::Counter& loaded_;
+  telemetry::Counter& polled_;
+  // The next two members are used only by the reading thread.
   ReadWatermark watermark_;
-  base::SteadyMs next_poll_ms_ = 0;  // Time of the next poll.
+  base::SteadyMs sweep_at_ms_ = 0;
+  mutable std::mutex mutex_;  // Guards is_loaded_ and the errors.
+  std::condition_variable load_finished_;
+  bool is_loaded_ = false;  // Written only by the reading thread, which may read it unlocked.
   std::string last_error_ = "the attempt history is not loaded yet";
   std::string poll_error_;
-  Stats stats_;
-  std::thread thread_;
+  base::BatchWriter<Item> writer_;  // Started after the initial load.
+  base::PeriodicTask reader_;
 };
 
 }  // namespace bookstore::fraud_detection

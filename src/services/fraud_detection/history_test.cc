@@ -29,7 +29,8 @@ class HistoryTest : public ::testing::Test {
   // The counters and history of one service instance.
   struct Process {
     Process(postgres::Pool& pool, History::Config config)
-        : history(pool, std::move(config), [this](const History::Page& page) { load(page); }) {}
+        : history(pool, std::move(config), metrics,
+                  [this](const History::Page& page) { load(page); }) {}
     void load(const History::Page& page) {
       const std::lock_guard lock(mutex);
       for (const Attempt& attempt : page.attempts) counters.record(attempt);
@@ -53,6 +54,7 @@ class HistoryTest : public ::testing::Test {
 
     std::mutex mutex;  // Guards `counters`.
     Counters counters{{}};
+    telemetry::Registry metrics;
     History history;
   };
   std::unique_ptr<Process> start(History::Config config = {}) {
@@ -105,7 +107,7 @@ TEST_F(HistoryTest, RestartRestoresCounters) {
   EXPECT_EQ(after.by_subject[1].attempts[1], 700u);
   EXPECT_EQ(after.by_subject[1].declines[1], 40u);
   EXPECT_EQ(after.by_subject[1].other_orders, before.by_subject[1].other_orders);
-  EXPECT_EQ(second->history.stats().loaded, 700u);
+  EXPECT_THAT(second->metrics.render(), HasSubstr("history_loaded_total 700\n"));
   EXPECT_FALSE(second->counters.record(attempt(1, 2))) << "the intent was counted before";
 }
 
@@ -116,7 +118,7 @@ TEST_F(HistoryTest, DestructorFlushesQueue) {
   first.reset();
   auto second = start();
   ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));
-  EXPECT_EQ(second->history.stats().loaded, 1u);
+  EXPECT_THAT(second->metrics.render(), HasSubstr("history_loaded_total 1\n"));
 }
 
 TEST_F(HistoryTest, LoadsOnlyNewestAttemptsAndDeletesExpiredOnes) {
@@ -127,7 +129,7 @@ TEST_F(HistoryTest, LoadsOnlyNewestAttemptsAndDeletesExpiredOnes) {
   first.reset();
   auto second = start({.load_max = 10});
   ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));
-  EXPECT_EQ(second->history.stats().loaded, 10u);
+  EXPECT_THAT(second->metrics.render(), HasSubstr("history_loaded_total 10\n"));
   EXPECT_TRUE(second->get_counts(attempt(1, 1), now_ms_).by_subject[0].attempts[1] == 1);
   EXPECT_TRUE(second->get_counts(attempt(50, 50), now_ms_).by_subject[0].attempts[1] == 0);
   second.reset();
@@ -197,13 +199,13 @@ TEST(History, DropsOldestItemsWithoutBlockingWhenDatabaseIsDown) {
   const telemetry::CapturedLog log;
   const base::SystemClock clock;
   postgres::Pool pool({"host=/nowhere", 1}, clock);
-  History history(pool, {.queue_max = 100}, [](const History::Page&) {});
+  telemetry::Registry metrics;
+  History history(pool, {.queue_max = 100}, metrics, [](const History::Page&) {});
   for (uint64_t intent = 1; intent <= 1'000; ++intent) {
     history.record({.intent = intent, .at_ms = 1});
   }
-  const History::Stats counters = history.stats();
-  EXPECT_EQ(counters.queued, 100u);
-  EXPECT_EQ(counters.dropped, 900u);
+  EXPECT_THAT(metrics.render(), HasSubstr("history_queued 100\n"));
+  EXPECT_THAT(metrics.render(), HasSubstr("history_dropped_total 900\n"));
   EXPECT_NE(history.degraded_reason(), "");
   EXPECT_THAT(log.lines_of("attempts_dropped"),
               ElementsAre("attempts_dropped queued=100 dropped=1"));

@@ -257,21 +257,4 @@ Features Service::features_of(const InitRequest& request, const Attempt& attempt
                                       rules.rates);
 }
 
-void export_metrics(const History& history, telemetry::Registry& metrics) {
-  using Stats = History::Stats;
-  const auto total = [&](const std::string& name, const std::string& help, uint64_t Stats::*count) {
-    metrics.export_counter("bookstore_fraud_history_" + name + "_total", help, {},
-                           [&history, count] { return history.stats().*count; });
-  };
-  total("written", "Attempts and declines written to the database.", &Stats::written);
-  total("dropped", "Attempts and declines dropped because the write queue was full.",
-        &Stats::dropped);
-  total("failures", "Failed database reads and writes.", &Stats::failures);
-  total("loaded", "Attempts loaded at startup.", &Stats::loaded);
-  total("shared", "Attempts read by polling for shared counters.", &Stats::polled);
-  metrics.export_gauge("bookstore_fraud_history_queued",
-                       "Attempts and declines in the write queue.", {},
-                       [&history] { return static_cast<double>(history.stats().queued); });
-}
-
 }  // namespace bookstore::fraud_detection

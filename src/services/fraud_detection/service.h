@@ -102,8 +102,4 @@ class Service {
   telemetry::Counter& rejected_reloads_;
 };
 
-// Exports the statistics of `history` as metrics. `history` must outlive the last render of
-// `metrics`.
-void export_metrics(const History& history, telemetry::Registry& metrics);
-
 }  // namespace bookstore::fraud_detection

@@ -1,11 +1,10 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
-#include <mutex>
 #include <string>
+#include <vector>
 
-#include "base/concurrency/periodic_task.h"
+#include "base/concurrency/batch_writer.h"
 #include "fraud_detection/store/assessments.h"
 #include "telemetry/metrics.h"
 
@@ -20,31 +19,25 @@ class AssessmentWriter {
     base::DurationMs flush_ms = 1'000;  // Maximum time to wait for a batch to fill.
     size_t queue_max = 10'000;          // About 1.5 KB each.
   };
-  // `pool` and `metrics` must outlive this object.
+  // `pool` and `metrics` must outlive this object, and `metrics` must not be rendered afterwards.
+  // The destructor tries for up to 2 s to write the queued assessments.
   AssessmentWriter(Config config, postgres::Pool& pool, telemetry::Registry& metrics);
-  // Tries for up to 2 s to write the queued assessments.
-  ~AssessmentWriter();
 
   // Queues an assessment. Does not block on the database.
   void add(store::Assessment assessment);
   // Writes the assessments that were queued before the call.
-  absl::Status flush(base::Deadline deadline);
+  absl::Status flush(base::Deadline deadline) { return writer_.flush(deadline); }
   // Returns why the last write failed, or an empty string if it succeeded.
   std::string degraded_reason() const;
 
  private:
-  void drop_excess();  // Requires mutex_.
+  absl::Status write(const std::vector<store::Assessment>& batch, base::Deadline deadline);
 
   const Config config_;
   postgres::Pool& pool_;
   telemetry::Counter& written_;
   telemetry::Counter& dropped_;
-  telemetry::Gauge& queued_;
-  std::mutex flush_mutex_;    // Keeps batches in order. Taken before mutex_.
-  mutable std::mutex mutex_;  // Guards queue_ and error_.
-  std::deque<store::Assessment> queue_;
-  std::string error_;
-  base::PeriodicTask task_;
+  base::BatchWriter<store::Assessment> writer_;
 };
 
 }  // namespace bookstore::fraud_detection

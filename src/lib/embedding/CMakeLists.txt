@@ -10,7 +10,7 @@ bookstore_library(NAME embedding LAYER 2 PROFILE cpu_bound
        kernels/linear.h loading/manifest.h loading/mapped_file.h model.h loading/model_config.h loading/model_files.h loading/modules.h
        kernels/panel_linear.h kernels/precision.h loading/safetensors.h tokenizer/tokenizer_config.h kernels/weight_arena.h
        tokenizer/sentence_piece.h tokenizer/sentence_piece_library.h
-  SRCS bulk.cc kernels/byte_kernels.cc kernels/byte_kernels_baseline.cc kernels/byte_linear.cc loading/config_file.cc encoder.cc
+  SRCS bulk.cc kernels/byte_kernels.cc kernels/byte_kernels_baseline.cc kernels/byte_linear.cc encoder.cc
        kernels/float_linear.cc kernels/isa.cc kernels/kernels.cc kernels/kernels_baseline.cc loading/mapped_file.cc model.cc
        loading/model_config.cc loading/model_files.cc loading/modules.cc kernels/panel_linear.cc loading/safetensors.cc tokenizer/tokenizer_config.cc
        kernels/weight_arena.cc tokenizer/sentence_piece.cc tokenizer/sentence_piece_library.cc

@@ -1,6 +1,7 @@
 #include "resilience/policy_file.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "base/check.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "json/field.h"
 #include "resilience/built_in_policy.h"
 
 namespace bookstore::resilience {
@@ -105,141 +107,84 @@ const std::vector<CallSpec>& call_specs() {
   return kCallSpecs;
 }
 
-absl::Status field_error(const std::string& pointer, const std::string& message) {
-  return absl::InvalidArgumentError(absl::StrCat(pointer.empty() ? "/" : pointer, ": ", message));
+template <class T>
+void read_number(json::Field& object, const Number<T>& number, T& into, bool required) {
+  const json::Field field = object[number.name];
+  if (required || field.present()) into.*number.value = field.integer(number.min, number.max);
 }
 
-// Reads one JSON object of the file. Members are removed as they are read, so that
-// check_no_unknown_fields() can report the rest.
-class Fields {
- public:
-  static absl::StatusOr<Fields> of(const json::Value* value, std::string pointer) {
-    if (value == nullptr) return field_error(pointer, "is missing");
-    if (!value->is_object()) return field_error(pointer, "must be an object");
-    return Fields(value->get_object(), std::move(pointer));
+int read_choice(const json::Field& field, std::span<const Choice> choices) {
+  std::vector<std::string> names;
+  for (const Choice& choice : choices) {
+    if (field.value().is_string() && field.text() == choice.name) return choice.value;
+    names.emplace_back(choice.name);
   }
+  field.fail("must be " + absl::StrJoin(names, " or "));
+  return choices.front().value;
+}
 
-  const json::Value* take(std::string_view name) {
-    const auto found = std::find_if(unread_.begin(), unread_.end(),
-                                    [name](const Member& member) { return member.first == name; });
-    if (found == unread_.end()) return nullptr;
-    const json::Value* value = found->second;
-    unread_.erase(found);
-    return value;
-  }
-  absl::StatusOr<Fields> object(std::string_view name) { return of(take(name), at(name)); }
-
-  template <class T>
-  absl::Status number(const Number<T>& field, T& into, bool required) {
-    const json::Value* value = take(field.name);
-    if (value == nullptr)
-      return required ? field_error(at(field.name), "is missing") : absl::OkStatus();
-    const bool is_integer = value->is_int64();
-    if (!is_integer || value->get_int64() < field.min || value->get_int64() > field.max) {
-      return field_error(at(field.name), absl::StrCat("must be a whole number from ", field.min,
-                                                      " to ", field.max));
-    }
-    into.*field.value = value->get_int64();
-    return absl::OkStatus();
-  }
-  template <class Enum>
-  absl::Status choice(std::string_view name, std::span<const Choice> choices, Enum& into,
-                      bool required) {
-    const json::Value* value = take(name);
-    if (value == nullptr && !required) return absl::OkStatus();
-    std::vector<std::string> names;
-    for (const Choice& choice : choices) {
-      if (value != nullptr && value->is_string() &&
-          std::string_view(value->get_string()) == choice.name) {
-        into = static_cast<Enum>(choice.value);
-        return absl::OkStatus();
-      }
-      names.emplace_back(choice.name);
-    }
-    return field_error(at(name), absl::StrCat("must be ", absl::StrJoin(names, " or ")));
-  }
-  absl::Status check_no_unknown_fields() const {
-    if (unread_.empty()) return absl::OkStatus();
-    return field_error(at(unread_.front().first), "is not a known field");
-  }
-  std::string at(std::string_view name) const { return pointer_ + "/" + std::string(name); }
-
- private:
-  using Member = std::pair<std::string, const json::Value*>;
-
-  Fields(const json::Object& object, std::string pointer) : pointer_(std::move(pointer)) {
-    for (const auto& member : object)
-      unread_.emplace_back(std::string(member.key().data(), member.key().size()), &member.value());
-  }
-
-  std::string pointer_;
-  std::vector<Member> unread_;
-};
-
-absl::Status read_breaker(Fields fields, bool all, Breaker& breaker) {
-  for (const auto& number : kBreakerNumbers)
-    BOOKSTORE_RETURN_IF_ERROR(fields.number(number, breaker, all));
-  BOOKSTORE_RETURN_IF_ERROR(fields.choice("mode", kModes, breaker.mode, all));
+void read_breaker(json::Field fields, bool all, Breaker& breaker) {
+  for (const auto& number : kBreakerNumbers) read_number(fields, number, breaker, all);
+  if (all || fields["mode"].present())
+    breaker.mode = static_cast<Mode>(read_choice(fields["mode"], kModes));
   if (breaker.open_max_ms < breaker.open_min_ms)
-    return field_error(fields.at("open_max_ms"), "must not be below open_min_ms");
-  return fields.check_no_unknown_fields();
+    fields["open_max_ms"].fail("must not be below open_min_ms");
+  fields.check_no_unknown_fields();
 }
 
 // `call` must already hold the common breaker configuration, which the entry may override.
-absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
-                       FailurePolicy& policy) {
-  for (const auto& number : kCallNumbers)
-    BOOKSTORE_RETURN_IF_ERROR(fields.number(number, call, /*required=*/true));
+void read_call(const CallSpec& spec, json::Field fields, CallPolicy& call, FailurePolicy& policy) {
+  for (const auto& number : kCallNumbers) read_number(fields, number, call, /*required=*/true);
   if (call.min_remaining_ms > call.deadline_ms)
-    return field_error(fields.at("min_remaining_ms"), "must not be above deadline_ms");
+    fields["min_remaining_ms"].fail("must not be above deadline_ms");
   if (spec.traffic_class == TrafficClass::kCheckout &&
       call.min_remaining_ms > kCheckoutReserveMaxMs) {
-    return field_error(fields.at("min_remaining_ms"),
-                       absl::StrCat("must not be above ", kCheckoutReserveMaxMs,
-                                    ": all calls of a checkout share its time"));
+    fields["min_remaining_ms"].fail(absl::StrCat("must not be above ", kCheckoutReserveMaxMs,
+                                                 ": all calls of a checkout share its time"));
   }
-  BOOKSTORE_RETURN_IF_ERROR(fields.number(kHedge, call, /*required=*/false));
+  read_number(fields, kHedge, call, /*required=*/false);
   if (call.hedge_after_ms > 0 && !spec.may_hedge())
-    return field_error(fields.at(kHedge.name),
-                       "only suggestions for checkout and browse may be hedged");
+    fields[kHedge.name].fail("only suggestions for checkout and browse may be hedged");
   if (call.hedge_after_ms >= call.deadline_ms)
-    return field_error(fields.at(kHedge.name), "must be below deadline_ms, or 0 for no hedge");
-  if (const json::Value* own = fields.take("breaker"); own != nullptr) {
-    BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, Fields::of(own, fields.at("breaker")));
-    BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/false, call.breaker));
-  }
+    fields[kHedge.name].fail("must be below deadline_ms, or 0 for no hedge");
+  if (fields["breaker"].present()) read_breaker(fields["breaker"], /*all=*/false, call.breaker);
   if (spec.fallbacks.data() == kFraudFallbacks) {
-    BOOKSTORE_RETURN_IF_ERROR(
-        fields.choice("fallback", spec.fallbacks, policy.fraud_fallback, /*required=*/true));
-    BOOKSTORE_RETURN_IF_ERROR(fields.number(kSmall, policy, /*required=*/true));
+    policy.fraud_fallback =
+        static_cast<FraudFallback>(read_choice(fields["fallback"], spec.fallbacks));
+    read_number(fields, kSmall, policy, /*required=*/true);
   } else if (!spec.fallbacks.empty()) {
-    int only = 0;
-    BOOKSTORE_RETURN_IF_ERROR(fields.choice("fallback", spec.fallbacks, only, /*required=*/true));
+    read_choice(fields["fallback"], spec.fallbacks);
   }
   call.mandatory = spec.mandatory(policy);
   call.breaker.trips_when_slow = spec.optional(policy);
-  return fields.check_no_unknown_fields();
+  fields.check_no_unknown_fields();
 }
 
-absl::Status read_calls(Fields fields, FailurePolicy& policy) {
-  std::optional<Fields> target;
-  std::string_view name;
-  for (const CallSpec& spec : call_specs()) {  // Entries of one target are adjacent.
-    if (spec.target != name) {
-      if (target) BOOKSTORE_RETURN_IF_ERROR(target->check_no_unknown_fields());
-      name = spec.target;
-      BOOKSTORE_ASSIGN_OR_RETURN(target, fields.object(name));
-    }
-    BOOKSTORE_ASSIGN_OR_RETURN(Fields call, target->object(to_text(spec.traffic_class)));
-    CallPolicy& into = policy.calls[{std::string(name), spec.traffic_class}];
+void read_calls(json::Field fields, FailurePolicy& policy) {
+  std::map<std::string_view, json::Field> targets;
+  for (const CallSpec& spec : call_specs()) {
+    json::Field& target = targets.try_emplace(spec.target, fields[spec.target]).first->second;
+    CallPolicy& into = policy.calls[{std::string(spec.target), spec.traffic_class}];
     into.breaker = policy.common_breaker;
-    BOOKSTORE_RETURN_IF_ERROR(read_call(spec, std::move(call), into, policy));
+    read_call(spec, target[to_text(spec.traffic_class)], into, policy);
   }
   // Refunds have a breaker of their own, but no entry in the file.
   policy.calls[{"payment", TrafficClass::kBackground}] =
       policy.calls.at({"payment", TrafficClass::kExecution});
-  BOOKSTORE_RETURN_IF_ERROR(target->check_no_unknown_fields());
-  return fields.check_no_unknown_fields();
+  for (const auto& [name, target] : targets) target.check_no_unknown_fields();
+  fields.check_no_unknown_fields();
+}
+
+FailurePolicy read_policy(json::Field fields) {
+  FailurePolicy policy;
+  const std::string name = fields["name"].text();
+  if (name.empty() || name.size() > kNameBytesMax)
+    fields["name"].fail("must be a string of 1 to 48 bytes");
+  policy.name = name.substr(0, name.find('\0'));
+  read_breaker(fields["breaker"], /*all=*/true, policy.common_breaker);
+  read_calls(fields["calls"], policy);
+  fields.check_no_unknown_fields();
+  return policy;
 }
 
 std::string_view name_of(std::span<const Choice> choices, int value) {
@@ -263,23 +208,8 @@ json::Object breaker_json(const Breaker& breaker) {
 }  // namespace
 
 absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const json::Value document,
-      json::parse(text, {.max_bytes = kFileBytesMax, .report_line_number = true}));
-  BOOKSTORE_ASSIGN_OR_RETURN(Fields fields, Fields::of(&document, ""));
-  FailurePolicy policy;
-  const json::Value* name = fields.take("name");
-  if (name == nullptr || !name->is_string() || name->get_string().empty() ||
-      name->get_string().size() > kNameBytesMax) {
-    return field_error("/name", "must be a string of 1 to 48 bytes");
-  }
-  policy.name = std::string(name->get_string().c_str());
-  BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, fields.object("breaker"));
-  BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/true, policy.common_breaker));
-  BOOKSTORE_ASSIGN_OR_RETURN(Fields calls, fields.object("calls"));
-  BOOKSTORE_RETURN_IF_ERROR(read_calls(std::move(calls), policy));
-  BOOKSTORE_RETURN_IF_ERROR(fields.check_no_unknown_fields());
-  return policy;
+  return json::read_fields(text, {.max_bytes = kFileBytesMax, .report_line_number = true},
+                           read_policy);
 }
 
 absl::StatusOr<FailurePolicy> read_failure_policy(const std::filesystem::path& file) {

@@ -65,13 +65,16 @@ TEST(PolicyFile, ErrorsNameInvalidField) {
   EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/retries", nullptr)),
             "/calls/fraud/checkout/retries: is missing");
   EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/deadline", 1)),
-            "/calls/fraud/checkout/deadline: is not a known field");
+            "/calls/fraud/checkout: has an unknown field \"deadline\"; the allowed fields are "
+            "deadline_ms, min_remaining_ms, retries, retry_percent, hedge_after_ms, breaker, "
+            "fallback, small_minor");
   EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/fallback", "accept")),
             "/calls/fraud/checkout/fallback: must be accept_small or review or refuse");
   EXPECT_EQ(parse_error(policy_with("/calls/payment/execution/breaker/open_max_ms", 1)),
             "/calls/payment/execution/breaker/open_max_ms: must not be below open_min_ms");
   EXPECT_EQ(parse_error(policy_with("/calls/frod", json::Object())),
-            "/calls/frod: is not a known field");
+            "/calls: has an unknown field \"frod\"; the allowed fields are verification, fraud, "
+            "suggestions, payment, inventory, executor");
   EXPECT_EQ(parse_error(policy_with("/calls/inventory", nullptr)), "/calls/inventory: is missing");
   EXPECT_EQ(parse_error(policy_with("/breaker/mode", "off")),
             "/breaker/mode: must be automatic or forced_open or observing");

@@ -19,9 +19,9 @@ configure_file(built_in_rules.cc.in built_in_rules.cc @ONLY)
 
 # Rules files, model files, training and the replay of a file of events.
 bookstore_library(NAME fraud_detection_learning LAYER 2 PROFILE cpu_bound
-  HDRS built_in_rules.h learning/events.h learning/field_reader.h learning/model_file.h learning/training.h
+  HDRS built_in_rules.h learning/events.h learning/scorer_file.h learning/model_file.h learning/training.h
        rules_file.h
-  SRCS learning/events.cc learning/field_reader.cc learning/model_file.cc learning/training.cc rules_file.cc
+  SRCS learning/events.cc learning/scorer_file.cc learning/model_file.cc learning/training.cc rules_file.cc
        "${CMAKE_CURRENT_BINARY_DIR}/built_in_rules.cc"
   DEPS base fraud_detection_core json learning
   EXTERNAL absl)

@@ -29,10 +29,12 @@ constexpr char kLibraryConfig[] = "config_sentence_transformers.json";
 // Rejects a default prompt, which sentence-transformers would prepend to every text.
 absl::Status check_prompt(std::string_view library_config_json) {
   if (library_config_json.empty()) return absl::OkStatus();
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto file,
-                             ConfigFile::parse(kLibraryConfig, library_config_json));
-  if (file.find("default_prompt_name") == nullptr) return absl::OkStatus();
-  return file.error("a default prompt is not supported");
+  const auto has_prompt =
+      read_config_file(kLibraryConfig, library_config_json,
+                       [](json::Field file) { return file["default_prompt_name"].is_set(); });
+  if (!has_prompt.value_or(false)) return has_prompt.status();
+  return absl::InvalidArgumentError(
+      absl::StrCat(kLibraryConfig, ": a default prompt is not supported"));
 }
 
 // Describes how a file differs from the manifest in dimension or vocabulary size. Returns "" if

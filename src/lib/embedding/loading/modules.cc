@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/status.h"
 #include "embedding/loading/config_file.h"
 
 namespace bookstore::embedding {
@@ -25,71 +24,61 @@ bool stays_inside(const std::filesystem::path& path) {
   return true;
 }
 
-absl::StatusOr<Module> parse_module(const ConfigFile& file, const json::Value& value) {
-  const json::Object* object = value.if_object();
-  const json::Value* type = object == nullptr ? nullptr : object->if_contains("type");
-  const json::Value* path = object == nullptr ? nullptr : object->if_contains("path");
-  if (type == nullptr || !type->is_string() || path == nullptr || !path->is_string()) {
-    return file.error("a module has no type or path");
-  }
-  Module module{std::string(type->get_string()), std::string(path->get_string())};
-  if (!module.kind.starts_with("sentence_transformers.")) {
-    return file.error(absl::StrCat("the module ", module.kind, " is not supported"));
-  }
+Module read_module(json::Field& fields) {
+  Module module{fields["type"].text(), fields["path"].text()};
+  if (!module.kind.starts_with("sentence_transformers."))
+    fields.fail(absl::StrCat("the module ", module.kind, " is not supported"));
   module.kind.erase(0, module.kind.rfind('.') + 1);
-  if (!stays_inside(module.path)) {
-    return file.error(absl::StrCat("the path ", module.path, " is outside the model folder"));
-  }
+  if (!stays_inside(module.path))
+    fields.fail(absl::StrCat("the path ", module.path, " is outside the model folder"));
   return module;
+}
+
+Modules read_modules(const json::Field& file) {
+  constexpr std::array<const char*, 3> kChain = {"Transformer", "Pooling", "Normalize"};
+  std::vector<Module> modules;
+  for (json::Field& element : file.elements()) {
+    Module module = read_module(element);
+    if (modules.size() >= kChain.size() || module.kind != kChain[modules.size()]) {
+      element.fail(absl::StrCat("the module ", module.kind, " is not supported at position ",
+                                modules.size() + 1,
+                                "; expected Transformer, Pooling and optionally Normalize"));
+    }
+    modules.push_back(std::move(module));
+  }
+  if (modules.size() >= 2)
+    return {modules[0].path, modules[1].path, modules.size() == kChain.size()};
+  file.fail("expected a Transformer followed by a Pooling module");
+  return {};
+}
+
+Pooling read_pooling(json::Field file) {
+  // The newer format names the mode. The older one has a flag per mode, and concatenates the
+  // results if several are set.
+  if (const json::Field mode = file["pooling_mode"]; mode.is_set()) {
+    if (mode.text() == "cls") return Pooling::kCls;
+    if (mode.text() != "mean") mode.fail("must be \"mean\" or \"cls\"");
+    return Pooling::kMean;
+  }
+  std::vector<std::string> enabled;
+  for (const json::Field& member : file.members()) {
+    if (member.key().starts_with("pooling_mode_") && member.flag()) enabled.push_back(member.key());
+  }
+  const std::string mode = enabled.size() == 1 ? enabled[0] : "";
+  if (mode == "pooling_mode_cls_token") return Pooling::kCls;
+  if (mode != "pooling_mode_mean_tokens")
+    file.fail("exactly one pooling mode must be enabled, either mean or CLS");
+  return Pooling::kMean;
 }
 
 }  // namespace
 
 absl::StatusOr<Modules> parse_modules(std::string_view modules_json) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("modules.json", modules_json));
-  if (!file.value().is_array()) return file.error("not a list of modules");
-  constexpr std::array<const char*, 3> kChain = {"Transformer", "Pooling", "Normalize"};
-  std::vector<Module> modules;
-  for (const json::Value& value : file.value().get_array()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(auto module, parse_module(file, value));
-    if (modules.size() == kChain.size() || module.kind != kChain[modules.size()]) {
-      return file.error(absl::StrCat("the module ", module.kind, " is not supported at position ",
-                                     modules.size() + 1,
-                                     "; expected Transformer, Pooling and optionally Normalize"));
-    }
-    modules.push_back(std::move(module));
-  }
-  if (modules.size() < 2) return file.error("expected a Transformer followed by a Pooling module");
-  return Modules{modules[0].path, modules[1].path, modules.size() == kChain.size()};
+  return read_config_file("modules.json", modules_json, read_modules);
 }
 
 absl::StatusOr<Pooling> parse_pooling(const std::string& name, std::string_view config_json) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse(name, config_json));
-  // The newer format names the mode. The older one has a flag per mode, and concatenates the
-  // results if several are set.
-  if (const json::Value* mode = file.find("pooling_mode")) {
-    if (mode->is_string() && mode->get_string() == "mean") return Pooling::kMean;
-    if (mode->is_string() && mode->get_string() == "cls") return Pooling::kCls;
-    return file.error("pooling_mode is neither \"mean\" nor \"cls\"");
-  }
-  bool mean = false, cls = false, other = false;
-  const json::Object* object = file.value().if_object();
-  if (object == nullptr) return file.error("not an object");
-  for (const auto& member : *object) {
-    const std::string_view key(member.key().data(), member.key().size());
-    if (!key.starts_with("pooling_mode_")) continue;
-    if (!member.value().is_bool()) {
-      return file.error(absl::StrCat(std::string(key), " is not a boolean"));
-    }
-    bool& mode = key == "pooling_mode_mean_tokens" ? mean
-                 : key == "pooling_mode_cls_token" ? cls
-                                                   : other;
-    mode = mode || member.value().get_bool();
-  }
-  if (other || mean == cls) {
-    return file.error("exactly one pooling mode must be enabled, either mean or CLS");
-  }
-  return cls ? Pooling::kCls : Pooling::kMean;
+  return read_config_file(name, config_json, read_pooling);
 }
 
 }  // namespace bookstore::embedding

@@ -40,14 +40,14 @@ TEST(Modules, RejectsUnsupportedPipelines) {
     return std::string(status.message());
   };
   EXPECT_THAT(error_message(chain({kTransformer, kPooling, "sentence_transformers.models.Dense"})),
-              HasSubstr("modules.json: the module Dense is not supported at position 3"));
+              HasSubstr("modules.json: /2: the module Dense is not supported at position 3"));
   EXPECT_THAT(error_message(chain({kTransformer, kPooling, "my.own.Module"})),
               HasSubstr("my.own.Module"));
   EXPECT_THAT(error_message(chain({kTransformer})), HasSubstr("Transformer followed by a Pooling"));
   EXPECT_THAT(error_message(chain({kTransformer, kPooling, kNormalize, kNormalize})),
               HasSubstr("position 4"));
-  EXPECT_THAT(error_message("{}"), HasSubstr("not a list"));
-  EXPECT_THAT(error_message("[{}]"), HasSubstr("no type or path"));
+  EXPECT_THAT(error_message("{}"), HasSubstr("/: must be an array"));
+  EXPECT_THAT(error_message("[{}]"), HasSubstr("/0/type: is missing"));
   for (const char* path : {"../x", "/etc", "a/../../b"}) {
     EXPECT_THAT(error_message(R"([{"type":"sentence_transformers.models.Transformer","path":")" +
                               std::string(path) + "\"}]"),

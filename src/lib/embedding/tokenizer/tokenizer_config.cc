@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
@@ -21,104 +22,109 @@ bool is_bert_class(std::string_view name) {
   return name == "BertTokenizer" || name == "BertTokenizerFast";
 }
 
-absl::StatusOr<std::optional<size_t>> read_length(const ConfigFile& file, const char* key) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto number, file.number(key));
-  if (!number || *number > kLengthMax) return std::nullopt;
-  if (*number < 2 || *number != std::floor(*number)) {
-    return file.error(absl::StrCat(key, " is not an integer of at least 2"));
-  }
-  return static_cast<size_t>(*number);
+bool flag_or(const json::Field& field, bool unset) {
+  return field.is_set() ? field.flag() : unset;
+}
+
+std::optional<size_t> read_length(const json::Field& field) {
+  if (!field.is_set()) return std::nullopt;
+  const double length = field.number();
+  if (length > kLengthMax) return std::nullopt;
+  if (length >= 2 && length == std::floor(length)) return static_cast<size_t>(length);
+  field.fail("must be an integer of at least 2");
+  return std::nullopt;
 }
 
 // Checks that the special tokens are BERT's. Each is a string or an object with "content".
-absl::Status check_special_names(const ConfigFile& file) {
+void check_special_names(json::Field& file) {
   constexpr std::array<const char*, 5> kKeys = {"pad_token", "unk_token", "cls_token", "sep_token",
                                                 "mask_token"};
   for (size_t i = 0; i < kKeys.size(); ++i) {
-    const json::Value* value = file.find(kKeys[i]);
-    if (value != nullptr && value->is_object()) value = value->get_object().if_contains("content");
-    if (value == nullptr) continue;
-    if (!value->is_string() || value->get_string() != kSpecials[i]) {
-      return file.error(absl::StrCat(kKeys[i], " is not ", base::absl_view(kSpecials[i])));
-    }
+    json::Field token = file[kKeys[i]];
+    if (!token.is_set()) continue;
+    if (token.value().is_object()) token = token["content"];
+    if (token.present() && token.text() != kSpecials[i])
+      token.fail("must be " + std::string(kSpecials[i]));
   }
-  return absl::OkStatus();
 }
 
-absl::Status read_word_piece_options(const ConfigFile& file, TokenizerConfig& config) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto name, file.string("tokenizer_class"));
-  if (name && !is_bert_class(*name)) {
-    return file.error(absl::StrCat("tokenizer_class ", *name, " is not BertTokenizer"));
-  }
-  BOOKSTORE_RETURN_IF_ERROR(check_special_names(file));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto lower, file.flag("do_lower_case"));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto strip, file.flag("strip_accents"));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto cjk, file.flag("tokenize_chinese_chars"));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto basic, file.flag("do_basic_tokenize"));
-  if (basic == false) return file.error("do_basic_tokenize false is not supported");
-  config.options.do_lower_case = lower.value_or(true);
+void read_word_piece_options(json::Field& file, TokenizerOptions& options) {
+  const json::Field name = file["tokenizer_class"];
+  if (name.is_set() && !is_bert_class(name.text()))
+    name.fail(name.text() + " is not BertTokenizer");
+  check_special_names(file);
+  if (!flag_or(file["do_basic_tokenize"], true))
+    file["do_basic_tokenize"].fail("false is not supported");
+  options.do_lower_case = flag_or(file["do_lower_case"], true);
   // If unspecified, strip_accents follows do_lower_case.
-  config.options.strip_accents = strip.value_or(config.options.do_lower_case);
-  config.options.tokenize_chinese_chars = cjk.value_or(true);
-  return absl::OkStatus();
+  options.strip_accents = flag_or(file["strip_accents"], options.do_lower_case);
+  options.tokenize_chinese_chars = flag_or(file["tokenize_chinese_chars"], true);
 }
 
-absl::Status check_sentence_piece_class(const ConfigFile& file) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto name, file.string("tokenizer_class"));
-  if (!name || name->starts_with("XLMRobertaTokenizer") || name == "PreTrainedTokenizerFast") {
-    return absl::OkStatus();
+void check_sentence_piece_class(const json::Field& field) {
+  if (!field.is_set()) return;
+  const std::string name = field.text();
+  if (!name.starts_with("XLMRobertaTokenizer") && name != "PreTrainedTokenizerFast")
+    field.fail(name + " is not XLMRobertaTokenizer");
+}
+
+TokenizerConfig read_tokenizer_config(TokenizerKind kind, json::Field file) {
+  TokenizerConfig config;
+  if (kind == TokenizerKind::kWordPiece) {
+    read_word_piece_options(file, config.options);
+  } else {
+    check_sentence_piece_class(file["tokenizer_class"]);
   }
-  return file.error(absl::StrCat("tokenizer_class ", *name, " is not XLMRobertaTokenizer"));
+  config.tokens_max = read_length(file["model_max_length"]);
+  return config;
 }
 
-absl::Status read_tokenizer_config(std::string_view text, TokenizerKind kind,
-                                   TokenizerConfig& config) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("tokenizer_config.json", text));
-  if (!file.value().is_object()) return file.error("not an object");
-  BOOKSTORE_RETURN_IF_ERROR(kind == TokenizerKind::kWordPiece
-                                ? read_word_piece_options(file, config)
-                                : check_sentence_piece_class(file));
-  BOOKSTORE_ASSIGN_OR_RETURN(config.tokens_max, read_length(file, "model_max_length"));
-  return absl::OkStatus();
-}
-
-absl::Status read_sentence_config(std::string_view text, TokenizerKind kind,
-                                  TokenizerConfig& config) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("sentence_bert_config.json", text));
-  if (!file.value().is_object()) return file.error("not an object");
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto lower, file.flag("do_lower_case"));
-  if (lower == true && kind == TokenizerKind::kSentencePiece) {
-    return file.error("do_lower_case is not supported with a SentencePiece tokenizer");
+TokenizerConfig read_sentence_config(TokenizerKind kind, TokenizerConfig config, json::Field file) {
+  if (const json::Field lower = file["do_lower_case"]; flag_or(lower, false)) {
+    if (kind == TokenizerKind::kSentencePiece)
+      lower.fail("is not supported with a SentencePiece tokenizer");
+    config.options.do_lower_case = true;
   }
-  if (lower.value_or(false)) config.options.do_lower_case = true;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto length, read_length(file, "max_seq_length"));
-  if (length) config.tokens_max = length;
-  return absl::OkStatus();
+  if (const auto length = read_length(file["max_seq_length"])) config.tokens_max = length;
+  return config;
 }
 
-absl::Status check_member(const ConfigFile& file, const json::Object& object, const char* key,
-                          const json::Value& expected) {
-  const json::Value* value = object.if_contains(key);
-  if (value == nullptr || *value == expected) return absl::OkStatus();
-  return file.error(absl::StrCat("model.", key, " is not ", json::write(expected)));
+void check_if_present(const json::Field& field, const json::Value& expected) {
+  if (field.present() && field.value() != expected) field.fail("must be " + json::write(expected));
 }
 
-absl::Status check_added_tokens(const ConfigFile& file) {
-  const json::Value* added = file.find("added_tokens");
-  if (added == nullptr) return absl::OkStatus();
-  if (!added->is_array()) return file.error("added_tokens is not a list");
-  for (const json::Value& token : added->get_array()) {
-    const json::Object* object = token.if_object();
-    const json::Value* content = object == nullptr ? nullptr : object->if_contains("content");
-    if (content == nullptr || !content->is_string()) {
-      return file.error("an added token has no content");
+void check_added_tokens(const json::Field& added) {
+  if (!added.is_set()) return;
+  for (json::Field& token : added.elements()) {
+    const std::string text = token["content"].text();
+    if (std::find(kSpecials.begin(), kSpecials.end(), text) == kSpecials.end())
+      token.fail(text + " is not a BERT special token");
+  }
+}
+
+std::vector<std::string> read_vocabulary_tokens(json::Field file) {
+  json::Field model = file["model"];
+  check_if_present(model["type"], "WordPiece");
+  check_if_present(model["continuing_subword_prefix"], "##");
+  check_if_present(model["max_input_chars_per_word"], 100);
+  check_added_tokens(file["added_tokens"]);
+  const json::Field vocabulary = model["vocab"];
+  const json::Object* entries = vocabulary.value().if_object();
+  if (entries == nullptr || entries->size() > kVocabularyMax) {
+    vocabulary.fail(absl::StrCat("must be an object of at most ", kVocabularyMax, " tokens"));
+    return {};
+  }
+  std::vector<std::string> tokens(entries->size());
+  for (const auto& entry : *entries) {
+    const int64_t* id = entry.value().if_int64();
+    if (id == nullptr || *id < 0 || static_cast<size_t>(*id) >= tokens.size() ||
+        !tokens[static_cast<size_t>(*id)].empty()) {
+      vocabulary.fail("the ids must be unique and consecutive from 0");
+      return {};
     }
-    const std::string text(content->get_string());
-    if (std::find(kSpecials.begin(), kSpecials.end(), text) == kSpecials.end()) {
-      return file.error(absl::StrCat("the added token ", text, " is not a BERT special token"));
-    }
+    tokens[static_cast<size_t>(*id)] = std::string(entry.key());
   }
-  return absl::OkStatus();
+  return tokens;
 }
 
 }  // namespace
@@ -128,37 +134,17 @@ absl::StatusOr<TokenizerConfig> parse_tokenizer_config(std::string_view tokenize
                                                        TokenizerKind kind) {
   TokenizerConfig config;
   if (!tokenizer_config_json.empty()) {
-    BOOKSTORE_RETURN_IF_ERROR(read_tokenizer_config(tokenizer_config_json, kind, config));
+    BOOKSTORE_ASSIGN_OR_RETURN(config,
+                               read_config_file("tokenizer_config.json", tokenizer_config_json,
+                                                std::bind_front(read_tokenizer_config, kind)));
   }
-  if (!sentence_bert_config_json.empty()) {
-    BOOKSTORE_RETURN_IF_ERROR(read_sentence_config(sentence_bert_config_json, kind, config));
-  }
-  return config;
+  if (sentence_bert_config_json.empty()) return config;
+  return read_config_file("sentence_bert_config.json", sentence_bert_config_json,
+                          std::bind_front(read_sentence_config, kind, config));
 }
 
 absl::StatusOr<std::vector<std::string>> parse_tokenizer_json(std::string_view tokenizer_json) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("tokenizer.json", tokenizer_json));
-  const json::Value* model = file.find("model");
-  if (model == nullptr || !model->is_object()) return file.error("there is no model");
-  const json::Object& object = model->get_object();
-  BOOKSTORE_RETURN_IF_ERROR(check_member(file, object, "type", "WordPiece"));
-  BOOKSTORE_RETURN_IF_ERROR(check_member(file, object, "continuing_subword_prefix", "##"));
-  BOOKSTORE_RETURN_IF_ERROR(check_member(file, object, "max_input_chars_per_word", 100));
-  BOOKSTORE_RETURN_IF_ERROR(check_added_tokens(file));
-  const json::Value* vocabulary = object.if_contains("vocab");
-  if (vocabulary == nullptr || !vocabulary->is_object()) return file.error("there is no vocab");
-  const json::Object& entries = vocabulary->get_object();
-  if (entries.size() > kVocabularyMax) return file.error("the vocabulary is too large");
-  std::vector<std::string> tokens(entries.size());
-  for (const auto& entry : entries) {
-    const int64_t* id = entry.value().if_int64();
-    if (id == nullptr || *id < 0 || static_cast<size_t>(*id) >= tokens.size() ||
-        !tokens[static_cast<size_t>(*id)].empty()) {
-      return file.error("the vocabulary's ids must be unique and consecutive from 0");
-    }
-    tokens[static_cast<size_t>(*id)] = std::string(entry.key());
-  }
-  return tokens;
+  return read_config_file("tokenizer.json", tokenizer_json, read_vocabulary_tokens);
 }
 
 }  // namespace bookstore::embedding

@@ -51,12 +51,12 @@ TEST(TokenizerConfig, RejectsUnsupportedTokenizer) {
   for (const auto& [json, expected_message] :
        std::initializer_list<std::pair<const char*, const char*>>{
            {R"({"tokenizer_class":"MPNetTokenizer"})", "MPNetTokenizer is not BertTokenizer"},
-           {R"({"unk_token":"<unk>"})", "unk_token is not [UNK]"},
-           {R"({"cls_token":{"content":"<s>"}})", "cls_token is not [CLS]"},
+           {R"({"unk_token":"<unk>"})", "/unk_token: must be [UNK]"},
+           {R"({"cls_token":{"content":"<s>"}})", "/cls_token/content: must be [CLS]"},
            {R"({"do_basic_tokenize":false})", "do_basic_tokenize"},
-           {R"({"do_lower_case":"yes"})", "do_lower_case is not a boolean"},
-           {R"({"model_max_length":1})", "model_max_length is not an integer"},
-           {"[]", "not an object"},
+           {R"({"do_lower_case":"yes"})", "/do_lower_case: must be true or false"},
+           {R"({"model_max_length":1})", "/model_max_length: must be an integer"},
+           {"[]", "/: must be an object"},
            {"{", "tokenizer_config.json: "}}) {
     const auto status = parse_tokenizer_config(json, "").status();
     EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;

@@ -1,8 +1,7 @@
 #include "fraud_detection/learning/model_file.h"
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "fraud_detection/learning/field_reader.h"
+#include "fraud_detection/learning/scorer_file.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -11,75 +10,68 @@ constexpr size_t kTermsMax = 1'000;
 // Bounds every coefficient, so that no sum of their products overflows.
 constexpr double kMagnitudeMax = 1e12;
 constexpr base::WallMs kYear10000Ms = 253'402'300'800'000;
+constexpr int64_t kTrainingOrdersMax = int64_t{1} << 53;  // The limit of json::parse().
 
-absl::StatusOr<double> read_coefficient(FieldReader& fields, const std::string& field) {
-  return fields.number(field, -kMagnitudeMax, kMagnitudeMax);
+double read_coefficient(const json::Field& field) {
+  return field.number_between(-kMagnitudeMax, kMagnitudeMax);
 }
 
-absl::StatusOr<Term> read_term(const json::Value& value, const std::string& pointer) {
-  BOOKSTORE_ASSIGN_OR_RETURN(FieldReader fields, FieldReader::create(value, pointer));
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string name, fields.name("feature"));
+Term read_term(json::Field& fields) {
+  const std::string name = read_scorer_name(fields["feature"]);
   const auto feature = feature_index(name);
-  if (!feature) return field_error(fields.pointer_to("feature"), "unknown feature " + name);
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string transform, fields.name("transform"));
-  if (transform != "linear" && transform != "log") {
-    return field_error(fields.pointer_to("transform"), "must be \"linear\" or \"log\"");
-  }
-  Term term{.feature = *feature,
+  if (!feature) fields["feature"].fail("unknown feature " + name);
+  const std::string transform = fields["transform"].text();
+  if (transform != "linear" && transform != "log")
+    fields["transform"].fail("must be \"linear\" or \"log\"");
+  Term term{.feature = feature.value_or(0),
             .transform = transform == "log" ? Term::Transform::kLog : Term::Transform::kLinear};
-  BOOKSTORE_ASSIGN_OR_RETURN(term.minimum, read_coefficient(fields, "minimum"));
-  if (term.minimum < 0) return field_error(fields.pointer_to("minimum"), "must be at least 0");
-  BOOKSTORE_ASSIGN_OR_RETURN(term.maximum, fields.number("maximum", term.minimum, kMagnitudeMax));
-  BOOKSTORE_ASSIGN_OR_RETURN(term.centre, read_coefficient(fields, "centre"));
-  BOOKSTORE_ASSIGN_OR_RETURN(term.weight, read_coefficient(fields, "weight"));
-  BOOKSTORE_RETURN_IF_ERROR(fields.check_no_unknown_fields());
+  term.minimum = read_coefficient(fields["minimum"]);
+  if (term.minimum < 0) fields["minimum"].fail("must be at least 0");
+  term.maximum = fields["maximum"].number_between(term.minimum, kMagnitudeMax);
+  term.centre = read_coefficient(fields["centre"]);
+  term.weight = read_coefficient(fields["weight"]);
+  fields.check_no_unknown_fields();
   return term;
 }
 
-absl::StatusOr<Model::Calibration> read_calibration(FieldReader& parent) {
-  BOOKSTORE_ASSIGN_OR_RETURN(FieldReader fields, parent.object("calibration"));
+Model::Calibration read_calibration(json::Field fields) {
   Model::Calibration calibration;
-  BOOKSTORE_ASSIGN_OR_RETURN(calibration.slope, fields.number("slope", 0, kMagnitudeMax));
-  BOOKSTORE_ASSIGN_OR_RETURN(calibration.intercept, read_coefficient(fields, "intercept"));
-  BOOKSTORE_RETURN_IF_ERROR(fields.check_no_unknown_fields());
+  calibration.slope = fields["slope"].number_between(0, kMagnitudeMax);
+  calibration.intercept = read_coefficient(fields["intercept"]);
+  fields.check_no_unknown_fields();
   return calibration;
 }
 
-absl::StatusOr<Model::TrainingSet> read_training_set(FieldReader& parent) {
-  BOOKSTORE_ASSIGN_OR_RETURN(FieldReader fields, parent.object("trained_on"));
+Model::TrainingSet read_training_set(json::Field fields) {
   Model::TrainingSet set;
-  BOOKSTORE_ASSIGN_OR_RETURN(set.first_ms, fields.count("first_ms"));
-  BOOKSTORE_ASSIGN_OR_RETURN(set.last_ms, fields.count("last_ms"));
-  if (set.last_ms < set.first_ms || set.last_ms >= kYear10000Ms) {
-    return field_error(fields.pointer_to("last_ms"), "must be between first_ms and the year 9999");
-  }
-  BOOKSTORE_ASSIGN_OR_RETURN(set.orders, fields.count("orders"));
-  BOOKSTORE_ASSIGN_OR_RETURN(set.frauds, fields.count("frauds"));
-  BOOKSTORE_RETURN_IF_ERROR(fields.check_no_unknown_fields());
+  set.first_ms = fields["first_ms"].integer(0, kYear10000Ms - 1);
+  set.last_ms = fields["last_ms"].integer(0, kYear10000Ms - 1);
+  if (set.last_ms < set.first_ms) fields["last_ms"].fail("must not be below first_ms");
+  set.orders = fields["orders"].integer(0, kTrainingOrdersMax);
+  set.frauds = fields["frauds"].integer(0, kTrainingOrdersMax);
+  fields.check_no_unknown_fields();
   return set;
+}
+
+Model read_model_fields(json::Field fields) {
+  Model model;
+  model.version = read_scorer_name(fields["version"]);
+  if (model.version.starts_with("rules-"))
+    fields["version"].fail("must not start with \"rules-\", which denotes rules");
+  read_thresholds(fields, model.review_from, model.reject_from);
+  model.intercept = read_coefficient(fields["intercept"]);
+  model.calibration = read_calibration(fields["calibration"]);
+  model.trained_on = read_training_set(fields["trained_on"]);
+  for (json::Field& term : read_scorer_array(fields["terms"], kTermsMax))
+    model.terms.push_back(read_term(term));
+  fields.check_no_unknown_fields();
+  return model;
 }
 
 }  // namespace
 
 absl::StatusOr<Model> parse_model(std::string_view text) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document, parse_scorer_document(text));
-  BOOKSTORE_ASSIGN_OR_RETURN(FieldReader fields, FieldReader::create(document, ""));
-  Model model;
-  BOOKSTORE_ASSIGN_OR_RETURN(model.version, fields.name("version"));
-  if (model.version.starts_with("rules-"))
-    return field_error("/version", "must not start with \"rules-\", which denotes rules");
-  BOOKSTORE_RETURN_IF_ERROR(fields.thresholds(model.review_from, model.reject_from));
-  BOOKSTORE_ASSIGN_OR_RETURN(model.intercept, read_coefficient(fields, "intercept"));
-  BOOKSTORE_ASSIGN_OR_RETURN(model.calibration, read_calibration(fields));
-  BOOKSTORE_ASSIGN_OR_RETURN(model.trained_on, read_training_set(fields));
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Array* terms, fields.array("terms", kTermsMax));
-  BOOKSTORE_RETURN_IF_ERROR(fields.check_no_unknown_fields());
-  for (const json::Value& value : *terms) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const Term term,
-                               read_term(value, absl::StrCat("/terms/", model.terms.size())));
-    model.terms.push_back(term);
-  }
-  return model;
+  return parse_scorer(text, read_model_fields);
 }
 
 absl::StatusOr<Model> read_model(const std::filesystem::path& file) {

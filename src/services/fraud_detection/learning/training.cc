@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "fraud_detection/learning/field_reader.h"
+#include "fraud_detection/learning/scorer_file.h"
 #include "learning/minimise.h"
 
 namespace bookstore::fraud_detection {

@@ -1,6 +1,6 @@
 #include "suggestions/vectors/model_settings.h"
 
-#include <map>
+#include <functional>
 #include <numeric>
 #include <string>
 
@@ -21,26 +21,20 @@ constexpr ModelSettings kMultilingualSettings = {
     .thresholds = {.top_min = 0.27, .unknown_query_top_min = 0.31, .hit_min = 0.2},
     .empty_text_weight = 1.5};
 
-absl::Status read_setting(const embedding::ConfigFile& file, const std::string& name,
-                          ModelSettings& settings) {
-  // Each field with its maximum.
-  const std::map<std::string, std::pair<double*, int>> fields = {
-      {"top_min", {&settings.thresholds.top_min, 1}},
-      {"unknown_query_top_min", {&settings.thresholds.unknown_query_top_min, 1}},
-      {"hit_min", {&settings.thresholds.hit_min, 1}},
-      {"empty_text_weight", {&settings.empty_text_weight, 2}},
-      {"unrelated_cosine", {&settings.unrelated_cosine, 1}}};
-  if (!fields.contains(name)) {
-    return file.error(name +
-                      " is unknown; the fields are top_min, unknown_query_top_min, hit_min, "
-                      "empty_text_weight and unrelated_cosine");
-  }
-  const auto [field, max] = fields.at(name);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto value, file.number(name.c_str()));
-  if (!value || *value < 0 || *value > max)
-    return file.error(name + " must be a number from 0 to " + std::to_string(max));
-  *field = *value;
-  return absl::OkStatus();
+ModelSettings override_settings(ModelSettings settings, json::Field file) {
+  const auto read = [&file](const char* name, int max, double& setting) {
+    const json::Field field = file[name];
+    if (!field.present()) return;
+    setting = field.number();
+    if (setting < 0 || setting > max) field.fail("must be from 0 to " + std::to_string(max));
+  };
+  read("top_min", 1, settings.thresholds.top_min);
+  read("unknown_query_top_min", 1, settings.thresholds.unknown_query_top_min);
+  read("hit_min", 1, settings.thresholds.hit_min);
+  read("empty_text_weight", 2, settings.empty_text_weight);
+  read("unrelated_cosine", 1, settings.unrelated_cosine);
+  file.check_no_unknown_fields();
+  return settings;
 }
 
 }  // namespace
@@ -54,13 +48,8 @@ absl::StatusOr<ModelSettings> read_model_settings(const std::filesystem::path& f
   const auto text = base::read_file(path, kSettingsBytesMax);
   if (absl::IsNotFound(text.status())) return settings;
   BOOKSTORE_RETURN_IF_ERROR(text.status());
-  const std::string contents(base::without_byte_order_mark(*text));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto file,
-                             embedding::ConfigFile::parse(path.string(), contents));
-  if (!file.value().is_object()) return file.error("expected a JSON object");
-  for (const auto& member : file.value().get_object())
-    BOOKSTORE_RETURN_IF_ERROR(read_setting(file, std::string(member.key()), settings));
-  return settings;
+  return embedding::read_config_file(path.string(), base::without_byte_order_mark(*text),
+                                     std::bind_front(override_settings, settings));
 }
 
 std::vector<float> subtract_component(std::vector<float> vector, std::span<const float> direction,

@@ -23,7 +23,7 @@ int main(int argc, char** argv) {
   process::Process process(configuration::program_of(configuration::kFraud), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
   const process::Options& options = process.options();
-  const auto database = process::configure_database(options);
+  const auto database = process::configure_database(process);
   if (!database.ok()) return process.fail(database.status());
   fraud_detection::ActiveRules rules(
       {options.text("fraud-rules"), options.text("fraud-shadow-rules")});

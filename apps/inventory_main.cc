@@ -18,7 +18,7 @@ int run(int argc, char** argv) {
   process::Process process(configuration::program_of(configuration::kInventory), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
   const process::Options& options = process.options();
-  const auto database = process::configure_database(options);
+  const auto database = process::configure_database(process);
   if (!database.ok()) return process.fail(database.status());
 
   // One connection per worker thread, plus one for the health probe.

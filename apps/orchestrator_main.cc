@@ -56,7 +56,7 @@ int main(int argc, char** argv) {
   process::Process process(std::move(program), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
   const process::Options& values = process.options();
-  const auto database = process::configure_database(values);
+  const auto database = process::configure_database(process);
   if (!database.ok()) return process.fail(database.status());
   auto derived = orchestrator::read_options(values);
   if (!derived.ok()) return process.fail(derived.status());

@@ -40,7 +40,7 @@ int run(int argc, char** argv) {
   process::Process process(std::move(program), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
   const process::Options& options = process.options();
-  const auto database = process::configure_database(options);
+  const auto database = process::configure_database(process);
   if (!database.ok()) return process.fail(database.status());
   const std::string multilingual_folder = options.text("multilingual-model");
   const std::string precision = options.text("precision");

@@ -138,10 +138,24 @@ function(bookstore_check_file library file)
   endforeach()
 endfunction()
 
+# Fails if product code reads a database row in a way that aborts the process (docs/adr/0109).
+function(bookstore_check_row_access)
+  file(GLOB_RECURSE files "${CMAKE_SOURCE_DIR}/src/*.cc" "${CMAKE_SOURCE_DIR}/src/*.h"
+       "${CMAKE_SOURCE_DIR}/apps/*.cc")
+  list(FILTER files EXCLUDE REGEX "_test\\.cc$")
+  foreach(file IN LISTS files)
+    file(STRINGS "${file}" calls REGEX "[.>]rows?_or_die")
+    if(calls)
+      message(FATAL_ERROR "${file}: ${calls}: use postgres/decode.h outside tests")
+    endif()
+  endforeach()
+endfunction()
+
 # Checks the includes of every library. Call it after all libraries are declared.
 function(bookstore_check_includes)
   bookstore_check_direction(src bench tests)
   bookstore_check_direction(bench tests)
+  bookstore_check_row_access()
   get_property(libraries GLOBAL PROPERTY bookstore_libraries)
   foreach(library IN LISTS libraries)
     get_property(files GLOBAL PROPERTY bookstore_files_${library})

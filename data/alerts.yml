@@ -264,6 +264,15 @@ groups:
         annotations:
           summary: "Messages of the channel {{ $labels.channel }} have failed."
           description: "Retry them on the console's Messages page."
+      # The second condition covers a count that rose before the first scrape of the process.
+      - alert: DatabaseRowDamaged
+        expr: >-
+          increase(bookstore_database_damaged_rows_total[1h]) > 0 or
+          (bookstore_database_damaged_rows_total > 0 unless bookstore_database_damaged_rows_total offset 1h)
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has read a damaged database row."
+          description: "The log event `row_damaged` names the row and the column."
       - alert: ChangeFeedStalled
         expr: max(bookstore_outbox_undispatched_seconds) > 300
         labels: {severity: ticket}

@@ -225,3 +225,18 @@ tests:
             exp_annotations:
               summary: "Changes do not reach the change feed."
               description: "Look for `outbox_failed` in the orchestrator's log."
+  - name: a damaged row alerts for an hour, even if it precedes the first scrape
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_database_damaged_rows_total{instance="a"}', values: "1x80 2x10"}
+      - {series: 'bookstore_database_damaged_rows_total{instance="b"}', values: "0x90"}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: DatabaseRowDamaged
+        exp_alerts: &row_damaged
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "a has read a damaged database row."
+              description: "The log event `row_damaged` names the row and the column."
+      - {eval_time: 70m, alertname: DatabaseRowDamaged, exp_alerts: []}
+      - {eval_time: 85m, alertname: DatabaseRowDamaged, exp_alerts: *row_damaged}

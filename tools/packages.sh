@@ -17,7 +17,7 @@ libabsl-dev                             status values
 libdnnl-dev                             oneDNN, runs the embedding model
 libsentencepiece-dev                    tokenizer of the multilingual model
 liblbfgs-dev                            fits the ranking weights and the fraud model
-libboost1.81-dev|libboost1.83-dev       HTTP (Beast) and JSON
+libboost1.81-dev|libboost1.83-dev       HTTP (Beast), JSON and Describe
 zlib1g-dev                              compresses HTTP responses
 libexpat1-dev                           parses the XML of ONIX feeds and workbooks
 libgumbo-dev                            converts HTML descriptions to text

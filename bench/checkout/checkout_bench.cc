@@ -198,7 +198,7 @@ class Bench {
       return absl::FailedPreconditionError(
           "no book has a price between 5 and 25; import a catalogue first");
     std::vector<std::string> all;
-    for (const postgres::Row row : rows) all.push_back(row.text("book_id"));
+    for (const postgres::Row& row : rows.rows_or_die()) all.push_back(row.text("book_id"));
     const size_t orders = Schedule{options_.rate_per_s,
                                    (options_.load_s + options_.warm_up_s) * 1'000, options_.burst}
                               .orders();
@@ -206,7 +206,7 @@ class Bench {
         100 + 2 * static_cast<int64_t>(orders) / static_cast<int64_t>(all.size());
     std::vector<std::string> low_stock_ids;
     std::map<std::string, int64_t> free_copies;
-    for (const postgres::Row row : rows) {
+    for (const postgres::Row& row : rows.rows_or_die()) {
       free_copies[row.text("book_id")] = row.int64("free");
       if (row.int64("free") < copies_needed) low_stock_ids.push_back(row.text("book_id"));
     }

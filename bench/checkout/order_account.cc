@@ -153,14 +153,14 @@ base::Deadline AccountProbe::deadline() const {
 absl::StatusOr<AccountProbe::Sizes> AccountProbe::read_sizes(const postgres::Statement& query) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection_->query(query, {}, deadline()));
   Sizes sizes;
-  for (const postgres::Row row : rows) sizes[row.text("name")] = row.int64("bytes");
+  for (const postgres::Row& row : rows.rows_or_die()) sizes[row.text("name")] = row.int64("bytes");
   return sizes;
 }
 
 absl::StatusOr<AccountProbe::Sizes> AccountProbe::vacuum_and_read_stored() {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection_->query(kTablesWithRows, {}, deadline()));
   BOOKSTORE_RETURN_IF_ERROR(connection_->run(
-      "VACUUM (INDEX_CLEANUP ON, TRUNCATE OFF) " + rows[0].text("tables"), deadline()));
+      "VACUUM (INDEX_CLEANUP ON, TRUNCATE OFF) " + rows.row_or_die().text("tables"), deadline()));
   return read_sizes(kStoredBytes);
 }
 
@@ -170,7 +170,7 @@ absl::Status AccountProbe::read_wal(const Run& run, OrderAccount& account) {
       connection_->run("BEGIN; CREATE EXTENSION IF NOT EXISTS pg_walinspect", deadline()));
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows, connection_->query(kWalAccount, {run.wal_from, run.wal_to}, deadline()));
-  for (const postgres::Row row : rows) {
+  for (const postgres::Row& row : rows.rows_or_die()) {
     const std::string kind = row.text("kind"), name = row.text("name");
     if (kind == "relation") {
       account.relations[name].wal_bytes = per_order(row.int64("total"), run.orders);

@@ -185,7 +185,7 @@ absl::StatusOr<Report> measure(const BenchFraudOptions& options, const std::stri
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool.query({"SELECT count(*) AS n FROM fraud.attempt"}, {},
                                         base::Deadline::after(clock, kMigrateTimeoutMs)));
-  report.stored = static_cast<uint64_t>(rows[0].int64("n"));
+  report.stored = static_cast<uint64_t>(rows.row_or_die().int64("n"));
   return report;
 }
 

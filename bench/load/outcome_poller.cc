@@ -39,7 +39,7 @@ absl::Status OutcomePoller::start() {
     const int64_t after_us = steady_us();
     if (after_us - before_us >= best_round_trip_us) continue;
     best_round_trip_us = after_us - before_us;
-    database_offset_us_ = now[0].int64("now_us") - (before_us + after_us) / 2;
+    database_offset_us_ = now.row_or_die().int64("now_us") - (before_us + after_us) / 2;
   }
   thread_ = std::thread([this] { run(); });
   return absl::OkStatus();
@@ -103,7 +103,7 @@ void OutcomePoller::poll_once() {
       pool_.query(kSelectOutcomes, {ids}, base::Deadline::after(clock_, kQueryTimeoutMs));
   if (!rows.ok()) return;
   const std::lock_guard lock(mutex_);
-  for (const postgres::Row row : *rows) {
+  for (const postgres::Row& row : rows->rows_or_die()) {
     const std::string id = row.text("order_id");
     outcomes_[id] = {row.text("state"), row.text("reason"),
                      row.int64("at_us") - database_offset_us_};

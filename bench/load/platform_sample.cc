@@ -40,14 +40,14 @@ absl::StatusOr<PlatformSample::Database> read_database(postgres::Pool& pool,
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
       pool.query(kSelectUsage, {}, base::Deadline::after(clock, kRequestTimeoutMs)));
-  const postgres::Row row = rows[0];
+  const postgres::Row row = rows.row_or_die();
   PlatformSample::Database database{row.int64("commits"),    row.int64("transactions"),
                                     row.int64("syncs"),      row.int64("wal_bytes"),
                                     row.int64("size_bytes"), row.int64("checkpoint_timeout_s")};
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto roles,
       pool.query(kSelectConnections, {}, base::Deadline::after(clock, kRequestTimeoutMs)));
-  for (const postgres::Row role : roles)
+  for (const postgres::Row& role : roles.rows_or_die())
     database.connections[role.text("role")] = role.int64("connections");
   return database;
 }

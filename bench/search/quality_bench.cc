@@ -203,7 +203,7 @@ absl::Status check_books_exist(Searcher& searcher, const QueryFile& file) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              searcher.pool().query(kExistingBooks, {graded}, searcher.deadline()));
   std::set<std::string> existing;
-  for (const postgres::Row& row : rows) existing.insert(row.text("book_id"));
+  for (const postgres::Row& row : rows.rows_or_die()) existing.insert(row.text("book_id"));
   const absl::Status status = check_graded_books(file.queries, existing);
   return status.ok() ? status : base::annotate(status, file.path.string());
 }

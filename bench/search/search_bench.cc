@@ -53,7 +53,7 @@ absl::StatusOr<std::vector<SampledQuery>> sample_queries(postgres::Pool& pool,
       const auto rows, pool.query(kSample, {std::to_string(seed), static_cast<int64_t>(count)},
                                   base::Deadline::after(pool.clock(), kQueryTimeoutMs)));
   std::vector<SampledQuery> samples;
-  for (const postgres::Row& row : rows) {
+  for (const postgres::Row& row : rows.rows_or_die()) {
     std::string query = row.text("title");
     if (samples.size() % 2 == 1) {
       const std::string description = row.text("description");
@@ -75,7 +75,7 @@ absl::StatusOr<std::vector<Selectivity>> selectivities(postgres::Pool& pool) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
       pool.query(kPrices, {shares}, base::Deadline::after(pool.clock(), kQueryTimeoutMs)));
-  const auto prices = postgres::parse_array(rows[0].raw("prices"));
+  const auto prices = postgres::parse_array(rows.row_or_die().raw("prices"));
   std::vector<Selectivity> all = {{"unfiltered", {}}};
   for (size_t i = 0; prices && i < prices->size(); ++i)
     all.push_back({absl::StrFormat("price, %g %%", 100 * shares[i]),

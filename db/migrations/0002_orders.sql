@@ -584,3 +584,37 @@ CREATE VIEW orders.published_order_times AS
 -- first pass. An hour is the longest interval between passes.
 CREATE VIEW orders.published_retention_clock AS
   SELECT max(trusted_at) + interval '1 hour' AS latest FROM orders.retention_clock;
+
+-- Conditions that several statements share.
+
+-- True if `until` is further away than the longest lease (orders/lease.h), which means that the clock
+-- was set back. The planner inlines the lease functions, so they can use indexes.
+CREATE FUNCTION orders.lease_is_stranded(until timestamptz) RETURNS boolean LANGUAGE sql STABLE AS $$
+  SELECT until > now() + interval '1 minute'
+$$;
+
+CREATE FUNCTION orders.lease_is_over(until timestamptz) RETURNS boolean LANGUAGE sql STABLE AS $$
+  SELECT until <= now() OR orders.lease_is_stranded(until)
+$$;
+
+CREATE FUNCTION orders.lease_left_ms(until timestamptz) RETURNS bigint LANGUAGE sql STABLE AS $$
+  SELECT CASE WHEN orders.lease_is_over(until) THEN 0
+              ELSE ceil(extract(epoch FROM until - now()) * 1000) END::bigint
+$$;
+
+-- The orders of an e-mail address. The first branch uses the index by address, the second those of
+-- the unfinished states. An unresolved lost order is not finished.
+CREATE FUNCTION orders.of_email(email text)
+RETURNS TABLE (order_id text, customer_id text, finished boolean) LANGUAGE sql STABLE AS $$
+  SELECT o.order_id, o.customer_id, NOT EXISTS (
+    SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id AND l.resolved_at IS NULL)
+  FROM orders.orders o
+  WHERE lower(customer_email) = lower(email) AND customer_email <> ''
+    AND state IN ('completed', 'failed', 'rejected', 'canceled')
+  UNION ALL
+  SELECT o.order_id, o.customer_id, false FROM orders.orders o
+  WHERE lower(customer_email) = lower(email)
+    AND (state = 'received' OR state = 'in_review' OR state = 'awaiting_payment'
+         OR state IN ('submitting', 'accepted', 'executing', 'needs_attention'))
+  OFFSET 0
+$$;

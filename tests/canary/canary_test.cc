@@ -93,7 +93,7 @@ class Canary : public RunningPlatform {
   static fs::path data_directory() {
     auto rows = platform().pool().query({"SHOW data_directory"}, {}, within(10'000));
     BOOKSTORE_CHECK(rows.ok(), rows.status().ToString());
-    return (*rows)[0].text("data_directory");
+    return rows->row_or_die().text("data_directory");
   }
   static void sql(const std::string& statement) {
     const auto rows = platform().pool().query({statement}, {}, within(60'000));

@@ -183,7 +183,7 @@ class StressTest {
     BOOKSTORE_CHECK(rows.ok(), rows.status().ToString());
     return *std::move(rows);
   }
-  int64_t count(const char* text) { return sql(text)[0].int64("n"); }
+  int64_t count(const char* text) { return sql(text).row_or_die().int64("n"); }
 
   void import_catalogue() {
     catalogue::Store catalogue(database_.pool());
@@ -347,8 +347,8 @@ class StressTest {
     // A set, because two clean-up claims may have stored the same events.
     std::map<std::string, std::set<uint64_t>> stored;
     const auto rows = sql("SELECT order_id, attempt, compressed FROM orders.event");
-    for (const postgres::Row row : rows) {
-      const auto bundles = orders::decompress_history(row.bytes("compressed"));
+    for (const postgres::Row& row : rows.rows_or_die()) {
+      const auto bundles = orders::decompress_history(row.text("compressed"));
       const auto events = bundles ? causality::decode_bundles(*bundles) : std::nullopt;
       BOOKSTORE_CHECK(events.has_value(), "a stored history is corrupt");
       for (const causality::Event& event : *events) {
@@ -380,7 +380,7 @@ class StressTest {
   uint64_t count_invalid_timelines() {
     uint64_t invalid = 0;
     const auto rows = sql("SELECT order_id FROM orders.orders");
-    for (const postgres::Row row : rows) {
+    for (const postgres::Row& row : rows.rows_or_die()) {
       const auto stored =
           orders::read_timeline(database_.pool(), {row.text("order_id")}, deadline());
       BOOKSTORE_CHECK(stored.ok(), stored.status().ToString());

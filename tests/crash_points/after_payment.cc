@@ -96,7 +96,7 @@ std::string AfterPayment::query(const postgres::Statement& statement) {
   const auto rows = processes_.pool().query(
       statement, {order_id_}, base::Deadline::after(processes_.clock(), kStepTimeoutMs));
   EXPECT_TRUE(rows.ok()) << rows.status();
-  return rows.ok() ? std::string((*rows)[0].raw("value")) : "";
+  return rows.ok() ? std::string(rows->row_or_die().raw("value")) : "";
 }
 
 void AfterPayment::wait_until(const char* event, const std::function<bool()>& has_happened) {

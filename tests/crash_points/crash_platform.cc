@@ -109,9 +109,9 @@ absl::Status CrashPlatform::wait_vault_swept(base::DurationMs timeout_ms) {
   for (;;) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto left,
                                processes_->pool().query(kCountStaleCards, {}, deadline));
-    if (left[0].int64("n") == 0) return absl::OkStatus();
+    if (left.row_or_die().int64("n") == 0) return absl::OkStatus();
     if (deadline.remaining_ms(processes_->clock()) <= kPollIntervalMs) {
-      return absl::DeadlineExceededError(std::to_string(left[0].int64("n")) +
+      return absl::DeadlineExceededError(std::to_string(left.row_or_die().int64("n")) +
                                          " cards of finished orders are still in the vault");
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));

@@ -231,7 +231,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     const auto rows = processes().pool().query(kOrders, {shopper_.email}, query_deadline());
     ASSERT_TRUE(rows.ok()) << rows.status();
     int named = 0;
-    for (const postgres::Row row : *rows) {
+    for (const postgres::Row& row : rows->rows_or_die()) {
       named += row.boolean("has_key") ? 1 : 0;
       if (row.boolean("has_key")) {
         EXPECT_EQ(row.text("order_id"), order_id) << row.text("state");
@@ -261,10 +261,10 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     const auto totals =
         processes().pool().query(kProviderTotals, {shopper_.email}, query_deadline());
     ASSERT_TRUE(totals.ok()) << totals.status();
-    EXPECT_EQ((*totals)[0].int64("not_canceled"), bought ? 1 : 0);
-    EXPECT_EQ((*totals)[0].int64("captures"), bought ? 1 : 0);
+    EXPECT_EQ(totals->row_or_die().int64("not_canceled"), bought ? 1 : 0);
+    EXPECT_EQ(totals->row_or_die().int64("captures"), bought ? 1 : 0);
     const int excess_minor = GetParam().scenario == Scenario::kResolved ? 1 : 0;
-    EXPECT_EQ((*totals)[0].int64("captured_minor"),
+    EXPECT_EQ(totals->row_or_die().int64("captured_minor"),
               bought ? spec_.total_minor() + excess_minor : 0);
   }
 

@@ -301,7 +301,7 @@ class FaultMatrix : public integration::RunningPlatform,
     const auto rows =
         platform().pool().query(kNewestOrder, {buyer_.email}, within(kStateTimeoutMs));
     if (!rows.ok()) return std::string(rows.status().message());
-    return rows->empty() ? "none" : (*rows)[0].text(column);
+    return rows->empty() ? "none" : rows->row_or_die().text(column);
   }
   std::string order_state() { return newest("fate"); }
   std::string order_id() { return newest("order_id"); }

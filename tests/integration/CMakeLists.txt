@@ -42,3 +42,6 @@ bookstore_test(NAME integration_tls_test LABELS fast database integration TIMEOU
 
 bookstore_test(NAME integration_breakers_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS breakers_test.cc)
+
+bookstore_test(NAME integration_damaged_rows_test LABELS fast database integration TIMEOUT 300
+  DEPS integration_harness contracts SRCS damaged_rows_test.cc)

@@ -32,7 +32,7 @@ class CardTesting : public RunningPlatform {
          " (SELECT count(*) AS n FROM fraud.attempt GROUP BY network) AS by_network"},
         {}, within(10'000));
     EXPECT_TRUE(rows.ok()) << rows.status();
-    return rows.ok() ? (*rows)[0].int64("n") : -1;
+    return rows.ok() ? rows->row_or_die().int64("n") : -1;
   }
 };
 

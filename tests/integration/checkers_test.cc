@@ -135,7 +135,7 @@ class TwoCheckers : public RunningPlatform {
         sql("SELECT instances FROM orders.orders WHERE state <> 'received'"
             " ORDER BY created_at DESC LIMIT " +
             std::to_string(orders));
-    for (const postgres::Row row : rows) {
+    for (const postgres::Row& row : rows.rows_or_die()) {
       std::set<std::string>& instances = found.emplace_back();
       for (const std::string& instance : row.texts("instances")) {
         for (const char* name : kInstances) {
@@ -196,7 +196,7 @@ TEST_F(TwoCheckers, CheckoutsContinueWhileInstancesAreKilledAndFrozen) {
     EXPECT_EQ(wait_for_outcome(id), "completed") << id;
   if (!platform().has_suggestions()) return;  // Cleanup also needs the suggestions service.
   EXPECT_TRUE(eventually([] {
-    return sql("SELECT count(*) AS n FROM orders.cleanup_pending")[0].int64("n") == 0;
+    return sql("SELECT count(*) AS n FROM orders.cleanup_pending").row_or_die().int64("n") == 0;
   })) << "cleanup should also finish on the instances that were frozen";
 }
 
@@ -223,7 +223,7 @@ TEST_F(TwoCheckers, FraudInstancesShareVelocityCounters) {
   // Attempts of the previous test may still be on their way to the other instance.
   int64_t initial = 0;
   ASSERT_TRUE(eventually([&] {
-    initial = sql("SELECT count(*) AS n FROM fraud.attempt")[0].int64("n");
+    initial = sql("SELECT count(*) AS n FROM fraud.attempt").row_or_die().int64("n");
     return counted("fraud-1") == initial && counted("fraud-2") == initial;
   })) << initial
       << " stored, " << counted("fraud-1") << " and " << counted("fraud-2") << " counted";

@@ -176,7 +176,7 @@ class Races : public RunningPlatform {
     const auto held = platform().pool().query(
         {"SELECT coalesce(sum(held), 0)::bigint AS held FROM inventory.stock"}, {}, within(10'000));
     ASSERT_TRUE(held.ok()) << held.status();
-    EXPECT_EQ((*held)[0].int64("held"), 0);
+    EXPECT_EQ(held->row_or_die().int64("held"), 0);
     EXPECT_EQ(audit_count("payments prepared"), 0);
     EXPECT_EQ(audit_count("payments preparing"), 0);
   }

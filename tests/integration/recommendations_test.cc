@@ -54,7 +54,7 @@ class Recommendations : public RunningPlatform {
     while (!deadline.passed(platform().clock())) {
       const auto rows = platform().pool().query(
           {"SELECT buyers FROM suggestions.book_buyers WHERE book_id = $1"}, {book.id}, deadline);
-      if (rows.ok() && !rows->empty() && (*rows)[0].int64("buyers") >= buyers) return true;
+      if (rows.ok() && !rows->empty() && rows->row_or_die().int64("buyers") >= buyers) return true;
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
     return false;

@@ -55,7 +55,7 @@ class Review : public RunningPlatform {
         {"SELECT count(*) AS n FROM payment.vault WHERE order_id = $1 AND decline_code IS NULL"},
         {id}, within(10'000));
     EXPECT_TRUE(rows.ok()) << rows.status();
-    return rows.ok() ? (*rows)[0].int64("n") : -1;
+    return rows.ok() ? rows->row_or_die().int64("n") : -1;
   }
 
   std::string token_;

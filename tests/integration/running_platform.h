@@ -57,7 +57,7 @@ class RunningPlatform : public ::testing::Test {
     const auto rows = platform_->pool().query(
         {"SELECT order_id FROM orders.orders WHERE state <> 'received'"}, {}, within(10'000));
     ASSERT_TRUE(rows.ok()) << rows.status();
-    for (const postgres::Row row : *rows) ids.push_back(row.text("order_id"));
+    for (const postgres::Row& row : rows->rows_or_die()) ids.push_back(row.text("order_id"));
     const auto report = check(ids);
     ASSERT_TRUE(report.ok()) << report.status();
     for (const std::string& problem : report->problems) ADD_FAILURE() << problem;
@@ -107,7 +107,7 @@ class RunningPlatform : public ::testing::Test {
     const auto rows = platform_->pool().query(
         {"SELECT coalesce(reason, '') AS reason FROM orders.orders WHERE order_id = $1"},
         {order_id}, within(10'000));
-    return rows.ok() ? (*rows)[0].text("reason") : rows.status().ToString();
+    return rows.ok() ? rows->row_or_die().text("reason") : rows.status().ToString();
   }
 
   static inline std::unique_ptr<TestPlatform> platform_;

@@ -5,6 +5,7 @@
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/import/import.h"
+#include "postgres/decode.h"
 #include "postgres/transaction.h"
 
 namespace bookstore::catalogue {
@@ -24,11 +25,10 @@ postgres::Statement editable_statement() {
 
 absl::StatusOr<std::optional<EditableBook>> editable_of(
     const absl::StatusOr<postgres::Result>& rows) {
-  if (!rows.ok()) return rows.status();
-  if (rows->empty()) return std::nullopt;
-  const postgres::Row row = (*rows)[0];
-  return EditableBook{Store::read_book(row), row.maybe_text("url").value_or(""),
-                      row.maybe_int64("free")};
+  return postgres::maybe_one<EditableBook>(rows, [](const postgres::Row& row) {
+    return EditableBook{Store::read_book(row), std::string(row.raw("url")),
+                        row.maybe_int64("free")};
+  });
 }
 
 // The caller holds the import lock. `before` is empty for a new book.
@@ -68,9 +68,9 @@ absl::StatusOr<EditResult> add_in(postgres::Transaction& transaction, BookRow ro
   }
   // A number is never reused, so a cart cannot refer to a deleted copy under the same id.
   while (book.id.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto next, transaction.query(kNextBookNumber));
-    const std::string id =
-        book.isbn13.value_or("book") + "-" + std::to_string(next[0].int64("number"));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto number,
+                               postgres::one<std::string>(transaction.query(kNextBookNumber)));
+    const std::string id = book.isbn13.value_or("book") + "-" + number;
     BOOKSTORE_ASSIGN_OR_RETURN(const auto taken, Store::find_for_import(transaction, {id}, {}));
     if (taken.empty()) book.id = id;
   }

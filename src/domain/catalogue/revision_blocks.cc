@@ -1,8 +1,12 @@
 #include "catalogue/revision_blocks.h"
 
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
+
+BOOST_DESCRIBE_STRUCT(BookChange, (), (book_id, date))
+
 namespace {
 
 // A loose index scan (https://wiki.postgresql.org/wiki/Loose_indexscan). $1: block size, $2: limit.
@@ -24,12 +28,8 @@ constexpr postgres::Statement kReadRevisionBlock{
 
 absl::StatusOr<std::vector<int64_t>> list_revision_blocks(postgres::Pool& pool, int64_t limit,
                                                           base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const postgres::Result rows,
+  return postgres::all<int64_t>(
       pool.query(kListRevisionBlocks, {kRevisionsPerBlock, limit}, deadline));
-  std::vector<int64_t> blocks;
-  for (const postgres::Row& row : rows) blocks.push_back(row.int64("number"));
-  return blocks;
 }
 
 absl::StatusOr<std::vector<BookChange>> read_revision_block(postgres::Pool& pool, int64_t block,
@@ -37,9 +37,7 @@ absl::StatusOr<std::vector<BookChange>> read_revision_block(postgres::Pool& pool
   BOOKSTORE_ASSIGN_OR_RETURN(
       const postgres::Result rows,
       pool.query(kReadRevisionBlock, {block * kRevisionsPerBlock, kRevisionsPerBlock}, deadline));
-  std::vector<BookChange> books;
-  for (const postgres::Row& row : rows) books.push_back({row.text("book_id"), row.text("date")});
-  return books;
+  return postgres::undamaged<BookChange>(rows);
 }
 
 }  // namespace bookstore::catalogue

@@ -10,21 +10,25 @@
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/search/filter_sql.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
+
+BOOST_DESCRIBE_STRUCT(Book, (),
+                      (id, isbn13, title, authors, year, language, subjects, description, price,
+                       initial_stock, subtitle, publisher, series, volume, other_titles,
+                       publication_date, condition_note, barcodes))
+BOOST_DESCRIBE_STRUCT(ListedBook, (), (book, revision))
+
 namespace {
 
-#define BOOK_COLUMNS                                                            \
-  "b.book_id, b.isbn13, b.title, b.authors, b.year, b.language, b.subjects, "   \
-  "b.description, b.price_minor, b.currency, b.initial_stock, b.revision, "     \
-  "b.subtitle, b.contributor_names, b.contributor_roles, b.publisher, "         \
-  "b.binding, b.series, b.volume, b.other_titles, b.publication_date, "         \
-  "b.availability, b.condition, b.condition_note, b.barcodes, "                 \
-  "(SELECT c.name || ' ' || c.width || ' ' || c.height FROM catalogue.cover c " \
-  " WHERE c.book_id = b.book_id) AS cover "
-
-#define BY_TITLE "b.title COLLATE \"C\", b.book_id COLLATE \"C\""
-#define LAST_TITLE "last.title COLLATE \"C\", last.book_id COLLATE \"C\""
+constexpr char kBookColumns[] = R"(
+  b.book_id, b.isbn13, b.title, b.authors, b.year, b.language, b.subjects, b.description,
+  b.price_minor, b.currency, b.initial_stock, b.revision, b.subtitle, b.contributor_names,
+  b.contributor_roles, b.publisher, b.binding, b.series, b.volume, b.other_titles,
+  b.publication_date, b.availability, b.condition, b.condition_note, b.barcodes,
+  (SELECT c.name || ' ' || c.width || ' ' || c.height FROM catalogue.cover c
+   WHERE c.book_id = b.book_id) AS cover )";
 
 // Pagination statements for one sort order. They sort by `column` and break ties by title and id.
 // An index provides the first key, and few books share a price or year.
@@ -34,15 +38,16 @@ struct PageStatements {
 
   // `column` is empty when sorting by title only.
   PageStatements(const std::string& column, bool descending)
-      : by_offset("SELECT " BOOK_COLUMNS "FROM catalogue.book b WHERE true FILTERS ORDER BY " +
+      : by_offset(absl::StrCat("SELECT ", kBookColumns) +
+                      "FROM catalogue.book b WHERE true FILTERS ORDER BY " +
                       order(column, descending) + " LIMIT $1 OFFSET $2",
                   "b", 3),
-        by_cursor(
-            "SELECT " BOOK_COLUMNS
-            "FROM catalogue.book b, (SELECT * FROM catalogue.book WHERE book_id = $2) last WHERE " +
-                keyset_condition(column, descending) + " FILTERS ORDER BY " +
-                order(column, descending) + " LIMIT $1",
-            "b", 3) {}
+        by_cursor(absl::StrCat("SELECT ", kBookColumns) +
+                      "FROM catalogue.book b, (SELECT * FROM catalogue.book WHERE book_id = $2) "
+                      "last WHERE " +
+                      keyset_condition(column, descending) + " FILTERS ORDER BY " +
+                      order(column, descending) + " LIMIT $1",
+                  "b", 3) {}
 
  private:
   // Returns the sort expression for `table`. Books without a year sort last in both directions.
@@ -51,18 +56,23 @@ struct PageStatements {
     if (column != "year") return table + "." + column;
     return "coalesce(" + table + ".year, " + (descending ? "-9999)" : "9999)");
   }
+  static std::string title_key(const std::string& table) {
+    return table + ".title COLLATE \"C\", " + table + ".book_id COLLATE \"C\"";
+  }
   static std::string order(const std::string& column, bool descending) {
     if (!column.empty())
-      return value("b", column, descending) + (descending ? " DESC, " : ", ") + BY_TITLE;
-    return descending ? "b.title COLLATE \"C\" DESC, b.book_id COLLATE \"C\" DESC" : BY_TITLE;
+      return value("b", column, descending) + (descending ? " DESC, " : ", ") + title_key("b");
+    return descending ? "b.title COLLATE \"C\" DESC, b.book_id COLLATE \"C\" DESC" : title_key("b");
   }
   static std::string keyset_condition(const std::string& column, bool descending) {
     const std::string comparison = descending ? " < " : " > ";
-    if (column.empty()) return "(" BY_TITLE ")" + comparison + "(" LAST_TITLE ")";
+    if (column.empty())
+      return "(" + title_key("b") + ")" + comparison + "(" + title_key("last") + ")";
     const std::string row_value = value("b", column, descending),
                       cursor_value = value("last", column, descending);
     return row_value + (descending ? " <= " : " >= ") + cursor_value + " AND (" + row_value +
-           comparison + cursor_value + " OR (" BY_TITLE ") > (" LAST_TITLE "))";
+           comparison + cursor_value + " OR (" + title_key("b") + ") > (" + title_key("last") +
+           "))";
   }
 };
 
@@ -89,16 +99,16 @@ const PageStatements& page_statements(const BrowseRequest& request) {
   return title;
 }
 
-constexpr postgres::Statement kGet{"SELECT " BOOK_COLUMNS
-                                   "FROM catalogue.book b WHERE b.book_id = ANY($1::text[])"};
+constexpr postgres::JoinedStatement kGet{"SELECT ", kBookColumns,
+                                         "FROM catalogue.book b WHERE b.book_id = ANY($1::text[])"};
 
-constexpr postgres::Statement kFindForImport{
-    "SELECT " BOOK_COLUMNS
+constexpr postgres::JoinedStatement kFindForImport{
+    "SELECT ", kBookColumns,
     "FROM catalogue.book b WHERE b.book_id = ANY($1::text[]) OR b.isbn13 = ANY($2::text[]) "
     "ORDER BY b.book_id COLLATE \"C\""};
 
-constexpr postgres::Statement kOtherOffers{
-    "SELECT " BOOK_COLUMNS
+constexpr postgres::JoinedStatement kOtherOffers{
+    "SELECT ", kBookColumns,
     "FROM catalogue.book b LEFT JOIN inventory.published_stock s USING (book_id) "
     "WHERE b.isbn13 = $1 AND b.book_id <> $2 "
     "ORDER BY coalesce(s.free, 0) <= 0, b.price_minor, b.book_id COLLATE \"C\" LIMIT $3"};
@@ -218,7 +228,7 @@ constexpr postgres::Statement kBumpRevision{
 
 constexpr postgres::Statement kNotify{"SELECT pg_notify('catalogue_changed', $1::text)"};
 
-// Parses the `cover` column of BOOK_COLUMNS: "NAME WIDTH HEIGHT".
+// Parses the `cover` column of kBookColumns: "NAME WIDTH HEIGHT".
 std::optional<CoverImage> read_cover(const std::optional<std::string>& text) {
   if (!text) return std::nullopt;
   std::istringstream fields(*text);
@@ -242,40 +252,25 @@ std::vector<Contributor> read_contributors(const postgres::Row& row) {
   return contributors;
 }
 
+Book book_in_row(const postgres::Row& row) {
+  return Store::read_book(row).book;
+}
+
 }  // namespace
 
 std::string_view Store::read_columns() {
-  return BOOK_COLUMNS;
+  return kBookColumns;
 }
 
 ListedBook Store::read_book(const postgres::Row& row) {
-  ListedBook listed;
+  auto listed = postgres::as<ListedBook>(row);
   Book& book = listed.book;
-  book.id = row.text("book_id");
-  book.isbn13 = row.maybe_text("isbn13");
-  book.title = row.text("title");
-  book.authors = row.texts("authors");
-  if (const auto year = row.maybe_int64("year")) book.year = static_cast<int32_t>(*year);
-  book.language = row.text("language");
-  book.subjects = row.texts("subjects");
-  book.description = row.text("description");
-  book.price = {row.text("currency"), row.int64("price_minor")};
-  book.initial_stock = row.int64("initial_stock");
   book.cover = read_cover(row.maybe_text("cover"));
-  book.subtitle = row.text("subtitle");
   book.contributors = read_contributors(row);
-  book.publisher = row.text("publisher");
   book.binding = from_name<Binding>(row.text("binding")).value_or(Binding::kOther);
-  book.series = row.text("series");
-  book.volume = row.text("volume");
-  book.other_titles = row.texts("other_titles");
-  book.publication_date = row.text("publication_date");
   book.availability =
       from_name<Availability>(row.text("availability")).value_or(Availability::kUnknown);
   book.condition = read_condition(row);
-  book.condition_note = row.text("condition_note");
-  book.barcodes = row.texts("barcodes");
-  listed.revision = row.int64("revision");
   return listed;
 }
 
@@ -319,19 +314,15 @@ absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline de
     BOOKSTORE_ASSIGN_OR_RETURN(const auto last, get_all({cursor}, deadline));
     if (last.empty()) return absl::InvalidArgumentError("unknown cursor");
   }
-  Page page;
-  for (const postgres::Row& row : rows) {
-    if (page.books.size() == limit) {
-      page.next_cursor = page.books.back().book.id;
-      break;
-    }
-    page.books.push_back(read_book(row));
-  }
+  Page page{.books = postgres::undamaged(rows, read_book)};
+  if (page.books.size() > limit) page.books.pop_back();
+  if (rows.rows() > limit && !page.books.empty()) page.next_cursor = page.books.back().book.id;
   return page;
 }
 
 absl::StatusOr<ListedBook> Store::get(const std::string& book_id, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(auto books, get_all({book_id}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      auto books, postgres::all(pool_.query(kGet, {std::vector{book_id}}, deadline), read_book));
   if (books.empty()) return absl::NotFoundError("book not found");
   return std::move(books.front());
 }
@@ -339,35 +330,31 @@ absl::StatusOr<ListedBook> Store::get(const std::string& book_id, base::Deadline
 absl::StatusOr<std::vector<ListedBook>> Store::get_all(const std::vector<std::string>& book_ids,
                                                        base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kGet, {book_ids}, deadline));
-  std::vector<ListedBook> books;
-  for (const postgres::Row& row : rows) books.push_back(read_book(row));
-  return books;
+  return postgres::undamaged(rows, read_book);
 }
 
 absl::StatusOr<std::vector<Book>> Store::other_offers(const Book& book, base::Deadline deadline) {
-  std::vector<Book> offers;
-  if (!book.isbn13) return offers;
+  if (!book.isbn13) return std::vector<Book>();
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
       pool_.query(kOtherOffers, {*book.isbn13, book.id, kOtherOffersMax}, deadline));
-  for (const postgres::Row& row : rows) offers.push_back(read_book(row).book);
-  return offers;
+  return postgres::undamaged(rows, book_in_row);
 }
 
 size_t Store::add_prices(postgres::Batch& batch, const std::vector<std::string>& book_ids) {
   return batch.add(kPrices, {book_ids});
 }
 
-std::map<std::string, Price> Store::read_prices(const postgres::Result& rows) {
+absl::StatusOr<std::map<std::string, Price>> Store::read_prices(const postgres::Result& rows) {
   std::map<std::string, Price> prices;
-  for (const postgres::Row& row : rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     prices[row.text("book_id")] = {
         row.text("title"),
         {row.text("currency"), row.int64("price_minor")},
         row.maybe_int64("free"),
         read_condition(row),
         from_name<Binding>(row.text("binding")).value_or(Binding::kOther)};
-  }
+  }));
   return prices;
 }
 
@@ -375,10 +362,7 @@ absl::StatusOr<std::vector<Book>> Store::find_for_import(postgres::Transaction& 
                                                          const std::vector<std::string>& book_ids,
                                                          const std::vector<std::string>& isbns) {
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kFindForImport, {book_ids, isbns}));
-  std::vector<Book> books;
-  for (const postgres::Row& row : rows) books.push_back(read_book(row).book);
-  return books;
+  return postgres::all(transaction.query(kFindForImport, {book_ids, isbns}), book_in_row);
 }
 
 absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
@@ -388,10 +372,10 @@ absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query({sql}, upsert_params(books)));
   UpsertReport report;
   int64_t revision_max = 0;
-  for (const postgres::Row& row : rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     ++(row.boolean("inserted") ? report.inserted : report.changed);
     revision_max = std::max(revision_max, row.int64("revision"));
-  }
+  }));
   report.unchanged = static_cast<int64_t>(books.size()) - report.inserted - report.changed;
   if (revision_max > 0) {
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kNotify, {std::to_string(revision_max)}).status());
@@ -403,7 +387,8 @@ absl::Status Store::bump_revision(postgres::Transaction& transaction, const std:
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kBumpRevision, {book_id}));
   if (rows.empty()) return absl::OkStatus();
-  return transaction.query(kNotify, {std::to_string(rows[0].int64("revision"))}).status();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto revision, postgres::one<std::string>(rows));
+  return transaction.query(kNotify, {revision}).status();
 }
 
 absl::Status Store::refresh_vocabulary(base::Deadline deadline) {

@@ -50,7 +50,7 @@ struct UpsertReport {
 // Reads and writes books and prices in PostgreSQL (schema catalogue). Used by the catalogue API,
 // checkout and the importer. Every writer takes the import lock, a PostgreSQL advisory lock that is
 // held until its transaction ends. `pool` must outlive the store. Thread-safe. Calls block on the
-// database and return its errors.
+// database and return its errors. Lists omit a damaged book, for which get() returns DataLoss.
 class Store {
  public:
   explicit Store(postgres::Pool& pool) : pool_(pool) {}
@@ -74,7 +74,7 @@ class Store {
   // Adds a price lookup to `batch` and returns the index of its result.
   static size_t add_prices(postgres::Batch& batch, const std::vector<std::string>& book_ids);
   // Parses the result of add_prices() into a map by book id. Unknown books are absent.
-  static std::map<std::string, Price> read_prices(const postgres::Result& rows);
+  static absl::StatusOr<std::map<std::string, Price>> read_prices(const postgres::Result& rows);
 
   // Returns the books that have one of `book_ids` or `isbns`, sorted by id. Takes the import lock,
   // so no other importer can change them until `transaction` ends.

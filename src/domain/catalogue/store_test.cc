@@ -214,7 +214,7 @@ TEST_F(CatalogueStore, PriceLookupOmitsUnknownBooks) {
   const size_t at = Store::add_prices(batch, {"b", "nope", "a"});
   const auto results = batch.run(deadline());
   ASSERT_TRUE(results.ok()) << results.status();
-  const auto prices = Store::read_prices((*results)[at]);
+  const auto prices = Store::read_prices((*results)[at]).value();
   ASSERT_EQ(prices.size(), 2u);
   EXPECT_EQ(prices.at("a").title, "A");
   EXPECT_EQ(prices.at("b").price, (base::Money{"EUR", 1000}));

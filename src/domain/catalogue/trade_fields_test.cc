@@ -122,7 +122,7 @@ TEST_F(TradeFields, ConnectionRunsMoreStatementsThanItPrepares) {
   const auto results = batch.run(deadline());
   ASSERT_TRUE(results.ok()) << results.status();
   for (size_t i = 0; i < texts.size(); ++i)
-    EXPECT_EQ((*results)[i][0].int64("sum"), static_cast<int64_t>(i + 1));
+    EXPECT_EQ((*results)[i].row_or_die().int64("sum"), static_cast<int64_t>(i + 1));
 }
 
 }  // namespace

@@ -40,7 +40,7 @@ class CheckerFailoverTest : public RunnerTest {
   }
   // Returns the `instances` column of the first order, e.g. "verification=127.0.0.1:7101".
   static std::vector<std::string> instances_in_row() {
-    return sql("SELECT instances FROM orders.orders")[0].texts("instances");
+    return sql("SELECT instances FROM orders.orders").row_or_die().texts("instances");
   }
 
   std::mutex mutex_;  // Guards instances_called_.

@@ -282,6 +282,8 @@ Response Checkout::replay(const orders::KeyRecord& record) {
     const absl::Status durable = services_.orders.ensure_durable(record.order_id, deadline_);
     if (!durable.ok()) return database_failed(durable);
   }
+  const absl::Status replayable = orders::check_replayable(record.order_id, record.response);
+  if (!replayable.ok()) return database_failed(replayable);
   Response response =
       stored_response(record.response.status, record.response.body, record.order_id);
   if (record.response.status == 202 && record.found.state != orders::State::kAwaitingPayment) {

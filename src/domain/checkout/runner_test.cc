@@ -219,10 +219,11 @@ TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
   EXPECT_EQ(large.status, 202);
   EXPECT_EQ(text(parse(large), "status"), "in_review");
   EXPECT_EQ(services().submit_count(), 1u) << "an order in review is not submitted";
-  EXPECT_EQ(
-      sql("SELECT policies FROM orders.orders WHERE state = 'in_review'")[0].texts("policies"),
-      (std::vector<std::string>{"fraud_unavailable_in_review"}));
-  EXPECT_EQ(sql("SELECT policy_reason FROM orders.orders")[0].text("policy_reason"),
+  EXPECT_EQ(sql("SELECT policies FROM orders.orders WHERE state = 'in_review'")
+                .row_or_die()
+                .texts("policies"),
+            (std::vector<std::string>{"fraud_unavailable_in_review"}));
+  EXPECT_EQ(sql("SELECT policy_reason FROM orders.orders").row_or_die().text("policy_reason"),
             "fraud_init: INTERNAL: down; by the policy 'none'")
       << "the cause is stored too";
   EXPECT_EQ(replayed_part(checkout(cart(20), "a-large-order-0001")), replayed_part(large));
@@ -260,7 +261,9 @@ TEST_F(RunnerTest, StepsRestartWhenCheckerLosesOrderState) {
   });
   EXPECT_EQ(checkout().status, 202);
   EXPECT_EQ(calls, 2);
-  EXPECT_EQ(sql("SELECT coalesce(policy_reason, '') AS cause FROM orders.orders")[0].text("cause"),
+  EXPECT_EQ(sql("SELECT coalesce(policy_reason, '') AS cause FROM orders.orders")
+                .row_or_die()
+                .text("cause"),
             "")
       << "the restart is not the cause of the degraded fraud counters";
 }
@@ -337,7 +340,7 @@ TEST_F(RunnerTest, RetryResumesOrphanedOrderAtOriginalPrice) {
   EXPECT_EQ(response.status, 202) << response.body;
   EXPECT_EQ(text(parse(response), "id"), id);
   EXPECT_EQ(only_order().total.minor, 2'598) << "the price of the first claim stays";
-  EXPECT_EQ(sql("SELECT attempt FROM orders.orders")[0].int64("attempt"), 3)
+  EXPECT_EQ(sql("SELECT attempt FROM orders.orders").row_or_die().int64("attempt"), 3)
       << "claim, retake, Submit";
 }
 
@@ -349,7 +352,8 @@ TEST_F(RunnerTest, CardNumberAndCvcAreNeverStoredOrReturned) {
     for (const std::string& secret :
          {std::string(kCardNumber), std::string("cvc"), base::to_hex(kCardNumber)}) {
       EXPECT_EQ(sql(std::string("SELECT count(*) AS n FROM ") + table + " t WHERE t::text LIKE '%" +
-                    secret + "%'")[0]
+                    secret + "%'")
+                    .row_or_die()
                     .int64("n"),
                 0)
           << secret << " in " << table;

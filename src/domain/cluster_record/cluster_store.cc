@@ -7,8 +7,16 @@
 #include "base/check.h"
 #include "base/free_space.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::cluster_record {
+
+BOOST_DESCRIBE_STRUCT(ClusterRow, (),
+                      (version, id, first_member, expected_voters, first_term, first_index,
+                       first_time_ms, projected_index, closed_code))
+BOOST_DESCRIBE_STRUCT(MemberRow, (),
+                      (id, incarnation, address, heartbeats, term, applied_term, applied_index))
+
 namespace {
 
 using postgres::Row;
@@ -47,7 +55,7 @@ constexpr Statement kWriteMember{
 constexpr Statement kReadCluster{
     "SELECT version, id, phase, first_member, expected_voters, first_term, first_index, "
     " first_time_ms, projected_index, closed_code, "
-    " (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, "
+    " clock_timestamp() AS now, "
     " CASE WHEN inet_server_addr() IS NULL THEN "
     "  (SELECT setting FROM pg_settings WHERE name = 'data_directory') END AS data_directory "
     "FROM executor.cluster"};
@@ -101,9 +109,16 @@ constexpr Statement kReadHighest{
     "  (SELECT max(term) FROM executor.member)) AS term, "
     " greatest(c.first_index, c.projected_index, o.index, "
     "  (SELECT max(applied_index) FROM executor.member)) AS index, "
-    " (extract(epoch FROM greatest(now(), o.accept_before)) * 1000)::bigint + 1 AS time_ms "
+    " greatest(now(), o.accept_before) + interval '1 millisecond' AS time "
     "FROM executor.cluster c, (SELECT max(executor_index) AS index, "
     " max(accept_before) AS accept_before FROM orders.orders) o"};
+
+struct HighestValues {
+  int64_t now_s = 0;
+  uint64_t term = 0, index = 0;
+  base::WallMs time_ms = 0;
+};
+BOOST_DESCRIBE_STRUCT(HighestValues, (), (now_s, term, index, time_ms))
 
 // Numbers the unfinished rows from $1 in steps of $2, oldest first. Only an order that is being
 // aborted keeps its reason.
@@ -131,40 +146,19 @@ constexpr Statement kReplaceCluster{
     " expected_voters = $2, first_term = $3, first_index = $4, "
     " projected_index = $4, first_time_ms = $5, closed_code = ''"};
 
-uint64_t unsigned_of(const Row& row, std::string_view column) {
-  return static_cast<uint64_t>(row.int64(column));
-}
-
-ClusterRow cluster_of(const Row& row) {
-  const auto phase = std::ranges::find(kPhaseNames, row.raw("phase"));
-  return {.version = row.int64("version"),
-          .id = row.text("id"),
-          .phase = static_cast<Phase>(phase - std::begin(kPhaseNames)),
-          .first_member = unsigned_of(row, "first_member"),
-          .expected_voters = static_cast<uint32_t>(row.int64("expected_voters")),
-          .first_term = unsigned_of(row, "first_term"),
-          .first_index = unsigned_of(row, "first_index"),
-          .first_time_ms = row.int64("first_time_ms"),
-          .projected_index = unsigned_of(row, "projected_index"),
-          .closed_code = row.text("closed_code")};
-}
-
-MemberRow member_of(const Row& row) {
-  return {.id = unsigned_of(row, "id"),
-          .incarnation = unsigned_of(row, "incarnation"),
-          .address = row.text("address"),
-          .heartbeats = unsigned_of(row, "heartbeats"),
-          .term = unsigned_of(row, "term"),
-          .applied_term = unsigned_of(row, "applied_term"),
-          .applied_index = unsigned_of(row, "applied_index")};
+Record record_of(const Row& row) {
+  Record record{.cluster = postgres::as<ClusterRow>(row),
+                .now_ms = row.int64("now"),
+                .data_directory = std::string(row.raw("data_directory"))};
+  record.cluster.phase = static_cast<Phase>(postgres::index_in(row, "phase", kPhaseNames));
+  return record;
 }
 
 OrderRow order_of(const Row& row, OrderSelection selection) {
-  const auto state = orders::state_from_text(row.raw("state"));
-  BOOKSTORE_CHECK(state.has_value(), "the table's constraint allows only known states");
   OrderRow order{.id = {row.text("order_id")},
-                 .state = *state,
-                 .executor_index = unsigned_of(row, "executor_index"),
+                 .state = postgres::parsed(row, "state", orders::state_from_text,
+                                           orders::State::kNeedsAttention),
+                 .executor_index = static_cast<uint64_t>(row.int64("executor_index")),
                  .known_to_inventory = row.boolean("known_to_inventory")};
   if (selection != OrderSelection::kForNewCluster) return order;
   order.reason = row.raw("reason");
@@ -174,7 +168,7 @@ OrderRow order_of(const Row& row, OrderSelection selection) {
   order.card_token = row.raw("card_token");
   order.shipping_class = orders::shipping_class_from_text(row.raw("shipping_class"))
                              .value_or(orders::ShippingClass::kStandard);
-  order.clock = row.bytes("clock");
+  order.clock = row.text("clock");
   order.decided_commit = row.boolean("decided_commit");
   return order;
 }
@@ -228,16 +222,15 @@ absl::StatusOr<Record> exchange(postgres::Pool& pool, const Request& request,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (results[cluster].empty()) return absl::DataLossError("the table executor.cluster is empty");
 
-  const Row row = results[cluster][0];
-  Record record{.cluster = cluster_of(row),
-                .now_ms = row.int64("now_ms"),
-                .data_directory = std::string(row.raw("data_directory"))};
+  BOOKSTORE_ASSIGN_OR_RETURN(Record record, postgres::one(results[cluster], record_of));
   record.free_bytes = free_bytes_in(record.data_directory);
-  for (const Row member : results[members]) record.members.push_back(member_of(member));
+  BOOKSTORE_ASSIGN_OR_RETURN(record.members, postgres::all<MemberRow>(results[members]));
   if (request.orders == OrderSelection::kNone) return record;
-  for (const Row order : results[cluster + 1]) {
-    record.orders.push_back(order_of(order, request.orders));
-  }
+  const absl::Status read = postgres::read_each(results[cluster + 1], [&](const Row& row) {
+    record.orders.push_back(order_of(row, request.orders));
+  });
+  // In a comparison, a damaged order counts as unfinished. A missing one would close checkout.
+  if (request.orders == OrderSelection::kForNewCluster) BOOKSTORE_RETURN_IF_ERROR(read);
   return record;
 }
 
@@ -250,14 +243,14 @@ base::DurationMs exchange_timeout_ms(const Request& request) {
 absl::StatusOr<std::string> read_cluster_id(postgres::Pool& pool, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kReadId, {}, deadline));
   if (rows.empty()) return absl::DataLossError("the table executor.cluster is empty");
-  return rows[0].text("id");
+  return postgres::one<std::string>(rows);
 }
 
 absl::StatusOr<uint64_t> highest_fencing_token(postgres::Pool& pool, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kReadFencingToken, {}, deadline));
   if (rows.empty())
     return absl::DataLossError("inventory.fencing_token or payment.fencing_token is empty");
-  return unsigned_of(rows[0], "highest");
+  return postgres::one<uint64_t>(rows);
 }
 
 absl::Status fence_cluster(postgres::Pool& pool, base::Deadline deadline) {
@@ -274,18 +267,19 @@ absl::StatusOr<ClusterId> begin_new_cluster(postgres::Transaction& transaction,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto locked, transaction.query(kLockCluster));
   if (locked.empty()) return absl::DataLossError("the table executor.cluster is empty");
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kFenceParticipants, {"reconciling"}).status());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto highest,
-                             transaction.query(kReadHighest, {kPlausibleTermMax}));
-  const ClusterId id = next_id(locked[0].text("id"), known, highest[0].int64("now_s"), random);
-  const uint64_t term = std::max(unsigned_of(highest[0], "term"), known.highest_term) + kTermGap;
-  uint64_t index = std::max(unsigned_of(highest[0], "index"), known.highest_index) + kIndexGap;
-
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             transaction.query(kResubmitOrders, {index, kIndexesPerOrder}));
-  for (const Row row : rows) index = std::max(index, unsigned_of(row, "executor_index"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto recorded_id, postgres::one<std::string>(locked));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto highest, postgres::one<HighestValues>(transaction.query(
+                                                     kReadHighest, {kPlausibleTermMax})));
+  const ClusterId id = next_id(recorded_id, known, highest.now_s, random);
+  const uint64_t term = std::max(highest.term, known.highest_term) + kTermGap;
+  uint64_t index = std::max(highest.index, known.highest_index) + kIndexGap;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto order_indexes,
+      postgres::all<uint64_t>(transaction.query(kResubmitOrders, {index, kIndexesPerOrder})));
+  for (const uint64_t order_index : order_indexes) index = std::max(index, order_index);
   postgres::Batch batch = transaction.batch();
   batch.add(kReplaceCluster, {id.to_string(), known.expected_voters, term, index + kIndexesPerOrder,
-                              highest[0].int64("time_ms")});
+                              highest.time_ms});
   batch.add(kFenceParticipants, {id.to_string()});
   batch.add(kLowerFencingTokens, {term});
   BOOKSTORE_RETURN_IF_ERROR(batch.run(transaction.deadline()).status());

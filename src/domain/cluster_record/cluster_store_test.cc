@@ -43,7 +43,7 @@ class ClusterStoreTest : public orders::OrdersStore {
         "payment.fencing_token"};
     const auto rows = database().pool().query(kAccepted, {}, deadline()).value();
     EXPECT_EQ(rows.rows(), 1u);
-    return rows[0].text("cluster_id");
+    return rows.row_or_die().text("cluster_id");
   }
   base::OrderId order_in(State state, uint64_t index, const std::string& reason = "") {
     const base::OrderId id = submitting().order_id;

@@ -52,7 +52,7 @@ class FetcherTest : public testing::Test {
     const base::Deadline deadline = database_->deadline();
     while (!deadline.passed(clock_)) {
       const auto pending = database_->pool().query(kCountPending, {}, deadline);
-      if (pending.ok() && (*pending)[0].int64("n") == 0) return;
+      if (pending.ok() && pending->row_or_die().int64("n") == 0) return;
       std::this_thread::yield();
     }
     FAIL() << "timed out with cover downloads still pending";

@@ -4,8 +4,13 @@
 #include "base/status.h"
 #include "catalogue/store.h"
 #include "crypto/hash.h"
+#include "postgres/decode.h"
 
 namespace bookstore::covers {
+
+BOOST_DESCRIBE_STRUCT(DownloadJob, (), (book_id, url, attempts))
+BOOST_DESCRIBE_STRUCT(Cover, (), (content_type, bytes))
+
 namespace {
 
 using postgres::Statement;
@@ -17,7 +22,7 @@ constexpr Statement kClaim{
     " next_try_at = now() + $1::bigint * interval '1 ms' "
     "WHERE book_id = (SELECT book_id FROM catalogue.cover WHERE next_try_at <= now() "
     " ORDER BY next_try_at LIMIT 1 FOR UPDATE SKIP LOCKED) "
-    "RETURNING book_id, url, tries::bigint AS tries"};
+    "RETURNING book_id, url, tries AS attempts"};
 constexpr Statement kSave{
     "UPDATE catalogue.cover SET next_try_at = NULL, name = $3, content_type = $4, width = $5, "
     " height = $6, bytes = $7 WHERE book_id = $1 AND url = $2"};
@@ -30,9 +35,7 @@ constexpr Statement kRead{
 }  // namespace
 
 absl::StatusOr<std::optional<DownloadJob>> Store::claim(base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kClaim, {kClaimMs}, deadline));
-  if (rows.empty()) return std::nullopt;
-  return DownloadJob{rows[0].text("book_id"), rows[0].text("url"), rows[0].int64("tries")};
+  return postgres::maybe_one<DownloadJob>(pool_.query(kClaim, {kClaimMs}, deadline));
 }
 
 absl::Status Store::save(const DownloadJob& job, const ImageInfo& image, std::string_view bytes,
@@ -60,7 +63,7 @@ absl::StatusOr<Cover> Store::read(const std::string& name, base::Deadline deadli
     return absl::NotFoundError("cover not found");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kRead, {name}, deadline));
   if (rows.empty()) return absl::NotFoundError("cover not found");
-  return Cover{rows[0].text("content_type"), rows[0].bytes("bytes")};
+  return postgres::one<Cover>(rows);
 }
 
 }  // namespace bookstore::covers

@@ -24,7 +24,7 @@ std::string_view blocked_by(const fulfilment::Record& record, const fulfilment::
 
 // Removes the orders that cannot be shipped from `packing`, and returns the start of the page.
 std::string start_page(const Variables& variables, std::string_view title_key, Packing& packing) {
-  std::vector<std::string> skipped;
+  std::vector<std::string> skipped = packing.damaged_ids;
   std::erase_if(packing.records, [&](const fulfilment::Record& record) {
     const fulfilment::Balance balance = fulfilment::balance_of(record);
     if (has_copies_to_ship(record, balance) && blocked_by(record, balance).empty()) return false;

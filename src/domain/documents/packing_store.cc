@@ -2,47 +2,51 @@
 
 #include "base/status.h"
 #include "fulfilment/store.h"
+#include "postgres/decode.h"
 
 namespace bookstore::documents {
+
+BOOST_DESCRIBE_STRUCT(Tasks, (), (to_pack, in_review, needs_attention))
+BOOST_DESCRIBE_STRUCT(Tasks::Task, (), (order_id, kind, since_ms))
+
 namespace {
 
-// The predicate and key of the index orders_to_pack.
-#define TO_PACK                                                                                 \
-  "state = 'completed' AND fulfilment IN ('unshipped', 'partly_shipped') AND anonymised_at IS " \
-  "NULL"
-#define PACKING_KEY "(shipping_class <> 'express'), order_id"
-
-constexpr postgres::Statement kToPack{
-    "SELECT order_id FROM orders.orders WHERE " TO_PACK " AND (" PACKING_KEY
-    ") > (EXISTS (SELECT FROM orders.orders WHERE order_id = $1 AND shipping_class <> 'express'), "
-    "$1) ORDER BY " PACKING_KEY " LIMIT $2"};
+// Has the predicate and the key of the index orders_to_pack.
+constexpr postgres::Statement kToPack{R"(
+  SELECT order_id FROM orders.orders
+  WHERE state = 'completed' AND fulfilment IN ('unshipped', 'partly_shipped')
+    AND anonymised_at IS NULL AND (shipping_class <> 'express', order_id) >
+      (EXISTS (SELECT FROM orders.orders WHERE order_id = $1 AND shipping_class <> 'express'), $1)
+  ORDER BY shipping_class <> 'express', order_id LIMIT $2)"};
 
 constexpr postgres::Statement kIsbns{
-    "SELECT book_id, isbn13 FROM catalogue.book WHERE book_id = ANY($1::text[])"};
+    "SELECT book_id, isbn13 FROM catalogue.book "
+    "WHERE book_id = ANY($1::text[]) AND num_nulls(isbn13) = 0"};
 
 // ORDER BY keeps the planner from scanning the table in the hope of reaching the limit early.
-#define COUNT_ORDERS(condition, key)                                                   \
-  "(SELECT count(*) FROM (SELECT FROM orders.orders WHERE " condition " ORDER BY " key \
-  " LIMIT $1) o)"
+constexpr postgres::Statement kTaskCounts{R"(
+  SELECT
+    (SELECT count(*) FROM (SELECT FROM orders.orders WHERE state = 'completed'
+       AND fulfilment IN ('unshipped', 'partly_shipped') AND anonymised_at IS NULL
+     ORDER BY shipping_class <> 'express', order_id LIMIT $1) o) AS to_pack,
+    (SELECT count(*) FROM (SELECT FROM orders.orders WHERE state = 'in_review'
+     ORDER BY review_until LIMIT $1) o) AS in_review,
+    (SELECT count(*) FROM (SELECT FROM orders.orders WHERE state = 'needs_attention'
+     ORDER BY state, order_id LIMIT $1) o) AS needs_attention)"};
 
-// clang-format off
-constexpr postgres::Statement kTaskCounts{
-    "SELECT " COUNT_ORDERS(TO_PACK, PACKING_KEY) " AS to_pack, "
-    COUNT_ORDERS("state = 'in_review'", "review_until") " AS in_review, "
-    COUNT_ORDERS("state = 'needs_attention'", "state, order_id") " AS needs_attention"};
-
-#define OLDEST(kind, since, rows) \
-  "(SELECT order_id, '" kind "' AS kind, " since " AS since FROM " rows " ORDER BY 3 LIMIT $1)"
-
-constexpr postgres::Statement kTasks{
-    "SELECT order_id, kind, (extract(epoch FROM min(since)) * 1000)::bigint AS since_ms FROM ("
-    OLDEST("withdrawal", "declared_at", "orders.withdrawal WHERE closed_at IS NULL") " UNION ALL "
-    OLDEST("refund_failed", "status_changed_at", "orders.refund WHERE status = 'failed'") " UNION ALL "
-    OLDEST("refund_unknown", "status_changed_at", "orders.refund WHERE status = 'unknown'") " UNION ALL "
-    OLDEST("unmatched_refund", "found_at", "orders.unmatched_refund") " UNION ALL "
-    OLDEST("dispute", "opened_at", "orders.dispute WHERE status = 'open'")
-    ") task GROUP BY order_id, kind ORDER BY since_ms, order_id, kind"};
-// clang-format on
+constexpr postgres::Statement kTasks{R"(
+  SELECT order_id, kind, min(since) AS since FROM (
+    (SELECT order_id, 'withdrawal', declared_at FROM orders.withdrawal
+     WHERE closed_at IS NULL ORDER BY 3 LIMIT $1) UNION ALL
+    (SELECT order_id, 'refund_failed', status_changed_at FROM orders.refund
+     WHERE status = 'failed' ORDER BY 3 LIMIT $1) UNION ALL
+    (SELECT order_id, 'refund_unknown', status_changed_at FROM orders.refund
+     WHERE status = 'unknown' ORDER BY 3 LIMIT $1) UNION ALL
+    (SELECT order_id, 'unmatched_refund', found_at FROM orders.unmatched_refund
+     ORDER BY 3 LIMIT $1) UNION ALL
+    (SELECT order_id, 'dispute', opened_at FROM orders.dispute
+     WHERE status = 'open' ORDER BY 3 LIMIT $1)
+  ) task (order_id, kind, since) GROUP BY order_id, kind ORDER BY 3, order_id, kind)"};
 
 }  // namespace
 
@@ -50,10 +54,7 @@ absl::StatusOr<std::vector<base::OrderId>> list_orders_to_pack(postgres::Pool& p
                                                                const std::string& after,
                                                                size_t limit,
                                                                base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kToPack, {after, limit}, deadline));
-  std::vector<base::OrderId> order_ids;
-  for (const postgres::Row row : rows) order_ids.push_back({row.text("order_id")});
-  return order_ids;
+  return postgres::all<base::OrderId>(pool.query(kToPack, {after, limit}, deadline));
 }
 
 absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
@@ -61,23 +62,25 @@ absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
                                      base::Deadline deadline) {
   Packing packing;
   if (order_ids.empty()) return packing;
-  BOOKSTORE_ASSIGN_OR_RETURN(packing.records, fulfilment::read_records(pool, order_ids, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto records, fulfilment::read_records(pool, order_ids, deadline));
+  packing.records = std::move(records.readable);
+  for (const auto& [id, error] : records.damaged) packing.damaged_ids.push_back(id);
   std::vector<std::string> book_ids;
   for (const fulfilment::Record& record : packing.records)
     for (const orders::Line& line : record.order.lines) book_ids.push_back(line.book_id);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kIsbns, {book_ids}, deadline));
-  for (const postgres::Row row : rows)
-    if (!row.is_null("isbn13")) packing.isbns[row.text("book_id")] = row.text("isbn13");
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      packing.isbns, postgres::by_key<std::string>(pool.query(kIsbns, {book_ids}, deadline)));
   return packing;
 }
 
 absl::StatusOr<Tasks> read_tasks(postgres::Pool& pool, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto counts, pool.query(kTaskCounts, {kTaskCountMax}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kTasks, {kTasksPerKindMax}, deadline));
-  Tasks tasks{counts[0].int64("to_pack"), counts[0].int64("in_review"),
-              counts[0].int64("needs_attention")};
-  for (const postgres::Row row : rows)
-    tasks.orders.push_back({row.text("order_id"), row.text("kind"), row.int64("since_ms")});
+  BOOKSTORE_ASSIGN_OR_RETURN(Tasks tasks, postgres::one<Tasks>(counts));
+  // A task whose time is damaged must still be shown.
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    tasks.orders.push_back(postgres::as<Tasks::Task>(row));
+  }).IgnoreError();
   return tasks;
 }
 

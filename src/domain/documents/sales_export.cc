@@ -8,6 +8,8 @@
 #include "base/status.h"
 #include "catalogue/tables/cells.h"
 #include "documents/formats.h"
+#include "orders/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::documents {
 namespace {
@@ -17,44 +19,48 @@ constexpr char kSalesHeader[] =
     "date,time_utc,type,order_id,refund_id,refund_status,country,tax_country,tax_rate_percent,net,"
     "tax,gross,currency,written_off\r\n";
 
-// clang-format off
-#define IN_PERIOD(column) \
-  column " >= to_timestamp($1 / 1000.0) AND " column " < to_timestamp($2 / 1000.0) " \
-  "ORDER BY " column " LIMIT $3"
-#define ORDER_FACTS \
-  "order_id, currency, tax_country, coalesce(shipping_address[6], billing_address[6]) AS country"
-// The updated_at of a completed order is the time of its completion, and never changes again.
-#define SALES(condition) \
-  "(SELECT updated_at AS at, total_minor, " ORDER_FACTS " FROM orders.orders " \
-  "WHERE state = 'completed' AND " condition " AND " IN_PERIOD("updated_at") ")"
-
 // Each sale and refund yields at least one row, so a result below the limit is complete. The two
-// kinds of sales have separate indexes.
-constexpr postgres::Statement kSalesAndRefunds{
-    "SELECT floor(extract(epoch FROM at) * 1000)::bigint AS at_ms, * FROM ("
-    "SELECT at, order_id, currency, tax_country, country, '' AS refund_id, '' AS status, rate, "
-    " coalesce(gross, total_minor)::bigint AS gross, coalesce(tax, 0)::bigint AS tax, "
-    " (SELECT written_off_minor FROM payment.published_resolutions "
-    "  WHERE order_id = sale.order_id AND part.lowest_rate IS NOT FALSE) AS written_off "
-    "FROM (" SALES("anonymised_at IS NULL") " UNION ALL " SALES("anonymised_at IS NOT NULL") ") sale "
-    "LEFT JOIN LATERAL (SELECT rate_basis_points AS rate, sum(goods_minor + delivery_minor) AS gross, "
-    " sum(goods_tax_minor + delivery_tax_minor) AS tax, "
-    " rank() OVER (ORDER BY rate_basis_points) = 1 AS lowest_rate FROM orders.order_line "
-    " WHERE order_id = sale.order_id GROUP BY 1) part ON true "
-    "UNION ALL "
-    "SELECT r.created_at, o.*, refund_id, status, rate, -gross::bigint, -tax::bigint, NULL "
-    "FROM (SELECT * FROM orders.refund WHERE amount_minor > 0 AND " IN_PERIOD("created_at") ") r, "
-    "LATERAL (SELECT " ORDER_FACTS " FROM orders.orders WHERE order_id = r.order_id OFFSET 0) o, "
-    "LATERAL (SELECT (SELECT rate_basis_points FROM orders.order_line "
-    "  WHERE order_id = r.order_id AND book_id = p.book_id) AS rate, "
-    " sum(goods_minor + delivery_minor) AS gross, sum(goods_tax_minor + delivery_tax_minor) AS tax "
-    " FROM orders.refund_part p WHERE refund_id = r.refund_id AND goods_minor + delivery_minor > 0 "
-    " GROUP BY 1) part"
-    ") entry ORDER BY at, order_id, refund_id, rate LIMIT $3"};
-// clang-format on
+// kinds of sales have separate indexes. The updated_at of a completed order is the time of its
+// completion, and never changes again.
+constexpr postgres::Statement kSalesAndRefunds{R"(
+  WITH sold AS NOT MATERIALIZED (
+    SELECT updated_at AS at, order_id, currency, tax_country, billing_address, shipping_address,
+      total_minor, anonymised_at
+    FROM orders.orders WHERE state = 'completed'
+      AND updated_at >= to_timestamp($1 / 1000.0) AND updated_at < to_timestamp($2 / 1000.0))
+  SELECT date_trunc('milliseconds', at) AS at_ms, '' AS customer_name, * FROM (
+    SELECT at, order_id, currency, tax_country, billing_address, shipping_address,
+      '' AS refund_id, '' AS status, rate,
+      coalesce(gross, total_minor)::bigint AS gross, coalesce(tax, 0)::bigint AS tax,
+      (SELECT written_off_minor FROM payment.published_resolutions
+       WHERE order_id = sale.order_id AND part.lowest_rate IS NOT FALSE) AS written_off
+    FROM ((SELECT * FROM sold WHERE anonymised_at IS NULL ORDER BY at LIMIT $3) UNION ALL
+          (SELECT * FROM sold WHERE anonymised_at IS NOT NULL ORDER BY at LIMIT $3)) sale
+    LEFT JOIN LATERAL (
+      SELECT rate_basis_points AS rate, sum(goods_minor + delivery_minor) AS gross,
+        sum(goods_tax_minor + delivery_tax_minor) AS tax,
+        rank() OVER (ORDER BY rate_basis_points) = 1 AS lowest_rate
+      FROM orders.order_line WHERE order_id = sale.order_id GROUP BY 1) part ON true
+    UNION ALL
+    SELECT r.created_at, o.*, refund_id, status, rate, -gross::bigint, -tax::bigint, NULL
+    FROM (
+      SELECT * FROM orders.refund WHERE amount_minor > 0
+        AND created_at >= to_timestamp($1 / 1000.0) AND created_at < to_timestamp($2 / 1000.0)
+      ORDER BY created_at LIMIT $3) r,
+    LATERAL (
+      SELECT order_id, currency, tax_country, billing_address, shipping_address
+      FROM orders.orders WHERE order_id = r.order_id OFFSET 0) o,
+    LATERAL (
+      SELECT (SELECT rate_basis_points FROM orders.order_line
+              WHERE order_id = r.order_id AND book_id = p.book_id) AS rate,
+        sum(goods_minor + delivery_minor) AS gross, sum(goods_tax_minor + delivery_tax_minor) AS tax
+      FROM orders.refund_part p WHERE refund_id = r.refund_id AND goods_minor + delivery_minor > 0
+      GROUP BY 1) part
+  ) entry ORDER BY at, order_id, refund_id, rate LIMIT $3)"};
 
 std::string sales_record(const postgres::Row& row) {
   const std::string time = base::format_rfc3339(row.int64("at_ms"));
+  const std::string country = orders::destination_of(row).address.country;
   const auto text = [&](std::string_view column) {
     return catalogue::tables::exported_cell(std::string(row.raw(column)));
   };
@@ -70,7 +76,7 @@ std::string sales_record(const postgres::Row& row) {
                                           text("order_id"),
                                           text("refund_id"),
                                           text("status"),
-                                          text("country"),
+                                          catalogue::tables::exported_cell(country),
                                           text("tax_country"),
                                           rate ? percent_digits(static_cast<int32_t>(*rate)) : "",
                                           amount(gross_minor - tax_minor),
@@ -91,7 +97,8 @@ absl::StatusOr<std::string> export_sales(postgres::Pool& pool, base::WallMs from
   if (rows.rows() > rows_max)
     return absl::OutOfRangeError(absl::StrCat("The period has more than ", rows_max, " rows."));
   std::string file = kSalesHeader;
-  for (const postgres::Row row : rows) file += sales_record(row);
+  BOOKSTORE_RETURN_IF_ERROR(
+      postgres::read_each(rows, [&](const postgres::Row& row) { file += sales_record(row); }));
   return file;
 }
 

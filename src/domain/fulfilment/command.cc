@@ -3,6 +3,7 @@
 #include "fulfilment/balance.h"
 #include "fulfilment/record_json.h"
 #include "fulfilment/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::fulfilment {
 namespace {
@@ -20,14 +21,20 @@ constexpr Statement kUpdateRefund{
     "assigned_refund_ids = $5, attempt_amounts = $6, amount_minor = $7, "
     "status_changed_at = now() WHERE refund_id = $1"};
 
+// A row of Command::find_key.
+struct UsedKey {
+  std::string id;
+  bool same = false;
+};
+BOOST_DESCRIBE_STRUCT(UsedKey, (), (id, same))
+
 // Returns the outcome of a command that ends before its decision, or nullopt if it may proceed.
-// `key_rows` is null if the command has no key.
 std::optional<Outcome> check_command(const Command& command, const Record& record,
-                                     const postgres::Result* key_rows) {
+                                     const std::optional<UsedKey>& key) {
   if (record.order.state != orders::State::kCompleted)
     return Outcome{Rejection{"order_not_completed", ""}};
-  if (key_rows != nullptr && !key_rows->empty()) {
-    if ((*key_rows)[0].boolean("same")) return Outcome{.id = (*key_rows)[0].text("id")};
+  if (key) {
+    if (key->same) return Outcome{.id = key->id};
     return Outcome{Rejection{"key_reused", "Use a new key for another request.",
                              "header:Idempotency-Key", "reused"}};
   }
@@ -46,8 +53,8 @@ absl::StatusOr<Outcome> commit_change(postgres::Transaction& transaction, const 
   BOOKSTORE_CRASH_BEFORE_ONE(command.write);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, transaction.commit(std::move(change.writes)));
   BOOKSTORE_CRASH_AFTER_ONE(command.write);
-  return Outcome{.id = change.id,
-                 .record = std::move(records_of(std::span(results).subspan(reads)).front())};
+  BOOKSTORE_ASSIGN_OR_RETURN(Record record, record_of(std::span(results).subspan(reads)));
+  return Outcome{.id = change.id, .record = std::move(record)};
 }
 
 absl::StatusOr<Outcome> try_command(
@@ -63,10 +70,13 @@ absl::StatusOr<Outcome> try_command(
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
   if (results.front().empty()) return Outcome{Rejection{"no_such_order", ""}};
-  Change change{std::move(records_of(std::span(results).subspan(reads)).front()),
-                transaction.batch()};
-  std::optional<Outcome> outcome =
-      check_command(command, change.order, command.find_key ? &results.back() : nullptr);
+  BOOKSTORE_ASSIGN_OR_RETURN(Record record, record_of(std::span(results).subspan(reads)));
+  Change change{std::move(record), transaction.batch()};
+  std::optional<UsedKey> key;
+  if (command.find_key != nullptr) {
+    BOOKSTORE_ASSIGN_OR_RETURN(key, postgres::maybe_one<UsedKey>(results.back()));
+  }
+  std::optional<Outcome> outcome = check_command(command, change.order, key);
   if (!outcome) {
     std::optional<Rejection> rejection = decide(change);
     if (!rejection && !change.writes.empty()) return commit_change(transaction, command, change);

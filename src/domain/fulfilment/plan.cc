@@ -152,7 +152,7 @@ void start_attempt(Refund& refund, const std::string& assigned_refund_id = "") {
 // A requested attempt is not sent while the order has an unmatched refund (B4).
 bool is_blocked_or_unpaid(const Refund& refund) {
   if (refund.status == RefundStatus::kRequested)
-    return refund.attempts.back().assigned_refund_id.empty();
+    return refund.attempts.empty() || refund.attempts.back().assigned_refund_id.empty();
   return refund.status == RefundStatus::kFailed || refund.status == RefundStatus::kUnknown;
 }
 

@@ -6,8 +6,14 @@
 #include "base/status.h"
 #include "fulfilment/balance.h"
 #include "fulfilment/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::fulfilment {
+
+BOOST_DESCRIBE_STRUCT(SyncLease, (), (order_id, tries, until))
+BOOST_DESCRIBE_STRUCT(RefundSummary, (),
+                      (failed, unknown, overdue, unmatched, open_disputes, next_sync_ms))
+
 namespace {
 
 using postgres::Statement;
@@ -21,12 +27,16 @@ constexpr Statement kLeaseSyncs{
     "due_at = now() + $2::bigint * interval '1 millisecond', "
     "lease_until = now() + $2::bigint * interval '1 millisecond' "
     "WHERE order_id = ANY(ARRAY(SELECT order_id FROM orders.refund_sync WHERE due_at <= now() "
-    " ORDER BY due_at LIMIT $1 FOR UPDATE SKIP LOCKED)) RETURNING order_id, tries, lease_until"};
-#define THIS_SYNC_LEASE "WHERE order_id = $1 AND lease_until = $2::timestamptz"
-constexpr Statement kEndSync{"DELETE FROM orders.refund_sync " THIS_SYNC_LEASE " AND wakeups = 0"};
+    " ORDER BY due_at LIMIT $1 FOR UPDATE SKIP LOCKED)) "
+    "RETURNING order_id, tries, lease_until AS until"};
+
+constexpr Statement kEndSync{
+    "DELETE FROM orders.refund_sync "
+    "WHERE order_id = $1 AND lease_until = $2::timestamptz AND wakeups = 0"};
 constexpr Statement kRescheduleSync{
     "UPDATE orders.refund_sync SET lease_until = '-infinity', tries = tries + (wakeups = 0)::int, "
-    "due_at = now() + (wakeups = 0)::int * $3::bigint * interval '1 millisecond' " THIS_SYNC_LEASE};
+    "due_at = now() + (wakeups = 0)::int * $3::bigint * interval '1 millisecond' "
+    "WHERE order_id = $1 AND lease_until = $2::timestamptz"};
 
 constexpr Statement kReplaceUnmatched{
     "WITH gone AS (DELETE FROM orders.unmatched_refund "
@@ -88,9 +98,7 @@ absl::StatusOr<std::vector<SyncLease>> lease_due_syncs(postgres::Pool& pool, siz
   batch.add(postgres::kRelaxed, {});
   batch.add(kLeaseSyncs, {orders_max, lease_ms});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  std::vector<SyncLease> leases;
-  for (const postgres::Row& row : results.back())
-    leases.push_back({{row.text("order_id")}, row.int64("tries"), row.text("lease_until")});
+  std::vector<SyncLease> leases = postgres::undamaged<SyncLease>(results.back());
   if (!leases.empty()) BOOKSTORE_CRASH_AFTER(kRefundLease);
   return leases;
 }
@@ -136,11 +144,7 @@ absl::Status mark_disputes_labelled(postgres::Pool& pool, const Record& record,
 }
 
 absl::StatusOr<RefundSummary> read_refund_summary(postgres::Pool& pool, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kRefundSummary, {}, deadline));
-  const postgres::Row row = rows[0];
-  return RefundSummary{row.int64("failed"),        row.int64("unknown"),
-                       row.int64("overdue"),       row.int64("unmatched"),
-                       row.int64("open_disputes"), row.maybe_int64("next_sync_ms")};
+  return postgres::one<RefundSummary>(pool.query(kRefundSummary, {}, deadline));
 }
 
 }  // namespace bookstore::fulfilment

@@ -15,8 +15,9 @@ namespace bookstore::fulfilment {
 
 // Appends the statements that read the orders, and returns the index of the first.
 size_t add_record_reads(postgres::Batch& batch, const std::vector<std::string>& order_ids);
-// Converts the results of those statements. The records are sorted by order id.
-std::vector<Record> records_of(std::span<const postgres::Result> results);
+// Converts the results of those statements for one order. Returns NotFound or DataLoss if the order
+// is missing or damaged.
+absl::StatusOr<Record> record_of(std::span<const postgres::Result> results);
 
 // The writes of one command to a locked, completed order.
 struct Change {

@@ -13,12 +13,12 @@ using base::DurableWrite;
 using postgres::Bytes;
 using postgres::Statement;
 
-#define FIND_REQUEST_KEY(table)                                                        \
-  "SELECT " table                                                                      \
-  "_id AS id, request_hash IS NOT DISTINCT FROM sha256($3) AS same FROM orders." table \
-  " WHERE order_id = $1 AND request_key = sha256($2)"
-constexpr Statement kFindShipmentKey{FIND_REQUEST_KEY("shipment")};
-constexpr Statement kFindRefundKey{FIND_REQUEST_KEY("refund")};
+constexpr Statement kFindShipmentKey{
+    "SELECT shipment_id AS id, request_hash IS NOT DISTINCT FROM sha256($3) AS same "
+    "FROM orders.shipment WHERE order_id = $1 AND request_key = sha256($2)"};
+constexpr Statement kFindRefundKey{
+    "SELECT refund_id AS id, request_hash IS NOT DISTINCT FROM sha256($3) AS same "
+    "FROM orders.refund WHERE order_id = $1 AND request_key = sha256($2)"};
 
 constexpr Statement kInsertShipment{
     "INSERT INTO orders.shipment (shipment_id, order_id, carrier, tracking_number, tracking_url, "

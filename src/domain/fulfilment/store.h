@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -17,14 +18,19 @@ namespace bookstore::fulfilment {
 
 inline constexpr size_t kReadRecordsMax = 100;
 
-// Reads an order in any state from one snapshot. Returns NotFound if it does not exist.
+// Reads an order in any state from one snapshot. Returns NotFound if it does not exist, and
+// DataLoss if it is damaged.
 absl::StatusOr<Record> read_record(postgres::Pool& pool, const base::OrderId& order_id,
                                    base::Deadline deadline);
+struct Records {
+  std::vector<Record> readable;
+  std::map<std::string, absl::Status> damaged;  // By order id.
+};
+
 // Reads distinct orders from one snapshot, in the order of `order_ids`, and omits those that do not
 // exist. CHECK-fails for more than kReadRecordsMax ids.
-absl::StatusOr<std::vector<Record>> read_records(postgres::Pool& pool,
-                                                 std::span<const base::OrderId> order_ids,
-                                                 base::Deadline deadline);
+absl::StatusOr<Records> read_records(postgres::Pool& pool, std::span<const base::OrderId> order_ids,
+                                     base::Deadline deadline);
 // Returns the order that a refund belongs to, or NotFound.
 absl::StatusOr<base::OrderId> order_of_refund(postgres::Pool& pool, const std::string& refund_id,
                                               base::Deadline deadline);

@@ -25,7 +25,7 @@ class FulfilmentStore : public orders::OrdersStore {
   static postgres::Pool& pool() { return database().pool(); }
   static std::string joined(const std::string& query) {
     const std::string all = "SELECT array_to_string(ARRAY(" + query + "), ' ') AS text";
-    return pool().query({all}, {}, deadline()).value()[0].text("text");
+    return pool().query({all}, {}, deadline()).value().row_or_die().text("text");
   }
   static std::string stock() { return joined("SELECT free FROM inventory.stock ORDER BY book_id"); }
   std::string changes() const {
@@ -65,7 +65,7 @@ class FulfilmentStore : public orders::OrdersStore {
 
 TEST_F(FulfilmentStore, RecordsAreReadInTheRequestedOrderInAnyState) {
   const base::OrderId ids[] = {submitting().order_id, {"ord_missing"}, id_};
-  const auto records = read_records(pool(), ids, deadline()).value();
+  const auto records = read_records(pool(), ids, deadline()).value().readable;
   ASSERT_EQ(records.size(), 2);
   EXPECT_EQ(records[0].order.state, orders::State::kSubmitting);
   EXPECT_EQ(records[1].order.lines, read(id_).lines);

@@ -6,6 +6,7 @@
 #include "base/status.h"
 #include "crypto/hash.h"
 #include "operators/token_store.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 #include "telemetry/throttle.h"
 
@@ -19,8 +20,7 @@ constexpr size_t kEntriesPerWrite = 2'000;
 
 constexpr postgres::Statement kRegisterFileToken{"SELECT operators.register_file_token($1)"};
 constexpr postgres::Statement kDeleteExpired{"SELECT operators.delete_expired()"};
-constexpr postgres::Statement kEndedSessions{
-    "SELECT ARRAY(SELECT id FROM operators.ended_session) AS ids"};
+constexpr postgres::Statement kEndedSessions{"SELECT id FROM operators.ended_session"};
 constexpr postgres::Statement kEndSessions{
     "INSERT INTO operators.ended_session (id) SELECT unnest($1::text[]) ON CONFLICT DO NOTHING"};
 
@@ -120,7 +120,7 @@ absl::Status Access::read() {
   BOOKSTORE_ASSIGN_OR_RETURN(auto tokens, list_tokens(*connection, Revoked::kOmit, deadline()));
   authenticator_.set_tokens(std::move(tokens));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto ended, connection->query(kEndedSessions, {}, deadline()));
-  authenticator_.end_sessions(ended[0].texts("ids"), clock_.wall_ms());
+  authenticator_.end_sessions(postgres::undamaged<std::string>(ended), clock_.wall_ms());
   return absl::OkStatus();
 }
 

@@ -2,8 +2,12 @@
 
 #include "base/status.h"
 #include "json/json.h"
+#include "postgres/decode.h"
 
 namespace bookstore::operators {
+
+BOOST_DESCRIBE_STRUCT(AuditEntry, (), (id, at_ms, actor, client_address, action, target, result))
+
 namespace {
 
 constexpr postgres::Statement kAppendEntries{
@@ -12,8 +16,7 @@ constexpr postgres::Statement kAppendEntries{
     "FROM unnest($1::bigint[], $2::bigint[], $3::text[], $4::text[], $5::text[], $6::text[], "
     "$7::text[]) AS e(key, at_ms, actor, address, action, target, result) ON CONFLICT DO NOTHING"};
 constexpr postgres::Statement kReadEntries{
-    "SELECT id, (extract(epoch FROM at) * 1000)::bigint AS at_ms, actor, client_address, action, "
-    "target, result FROM operators.audit_entry "
+    "SELECT id, at, actor, client_address, action, target, result FROM operators.audit_entry "
     "WHERE $1::text IN ('', actor) AND starts_with(action, $2) AND $3::text IN ('', target) "
     "AND $4::text IN ('', result) AND at >= to_timestamp($5::bigint / 1000.0) AND id < $6 "
     "ORDER BY id DESC LIMIT $7"};
@@ -43,14 +46,10 @@ absl::StatusOr<AuditPage> read_audit_log(postgres::Pool& pool, const AuditFilter
                                          filter.before_id.value_or(INT64_MAX), filter.limit + 1},
                                         deadline));
   AuditPage page;
-  for (const postgres::Row row : rows) {
-    if (std::ssize(page.entries) == filter.limit) {
-      page.next_before_id = page.entries.back().id;
-      break;
-    }
-    page.entries.push_back({row.int64("id"), row.int64("at_ms"), row.text("actor"),
-                            row.text("client_address"), row.text("action"), row.text("target"),
-                            row.text("result")});
+  BOOKSTORE_ASSIGN_OR_RETURN(page.entries, postgres::all<AuditEntry>(rows));
+  if (std::ssize(page.entries) > filter.limit) {
+    page.entries.pop_back();
+    page.next_before_id = page.entries.back().id;
   }
   return page;
 }

@@ -2,8 +2,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::operators {
+
+BOOST_DESCRIBE_STRUCT(Token, (), (id, name, hash, scopes, created_ms, expires_ms, revoked_ms))
+
 namespace {
 
 constexpr postgres::Statement kCreateToken{
@@ -18,9 +22,8 @@ constexpr postgres::Statement kRevokeToken{
     "INSERT INTO operators.audit_entry (actor, action, target, result) "
     "SELECT $2, 'token.revoke', name, 'ok' FROM revoked"};
 constexpr postgres::Statement kListTokens{
-    "SELECT id, name, hash, scopes, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "
-    "(extract(epoch FROM expires_at) * 1000)::bigint AS expires_ms, "
-    "(extract(epoch FROM revoked_at) * 1000)::bigint AS revoked_ms "
+    "SELECT id, name, hash, scopes, created_at AS created, expires_at AS expires, "
+    "revoked_at AS revoked "
     "FROM operators.token WHERE revoked_at IS NULL OR $1 ORDER BY id"};
 
 }  // namespace
@@ -52,13 +55,8 @@ absl::StatusOr<std::vector<Token>> list_tokens(postgres::Connection& connection,
   BOOKSTORE_ASSIGN_OR_RETURN(
       const postgres::Result rows,
       connection.query(kListTokens, {revoked == Revoked::kInclude}, deadline));
-  std::vector<Token> tokens;
-  for (const postgres::Row row : rows) {
-    tokens.push_back({row.int64("id"), row.text("name"), row.bytes("hash"), row.texts("scopes"),
-                      row.int64("created_ms"), row.maybe_int64("expires_ms"),
-                      row.maybe_int64("revoked_ms")});
-  }
-  return tokens;
+  // A damaged token grants nothing, and must not delay the revocation of another.
+  return postgres::undamaged<Token>(rows);
 }
 
 }  // namespace bookstore::operators

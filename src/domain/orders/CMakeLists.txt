@@ -11,7 +11,7 @@ bookstore_library(NAME orders LAYER 3
   SRCS payment/awaiting_orders.cc
        cards/card_attempts.cc claim.cc cleanup_rows.cc customer_orders.cc history_compression.cc history_rows.cc history_writer.cc operator_view.cc outcome_rows.cc
        personal_data.cc projection.cc review.cc store.cc takeover.cc
-  DEPS base causality json orders_core postgres telemetry
+  DEPS base causality crypto json orders_core postgres telemetry
   EXTERNAL threads zlib)
 
 bookstore_library(NAME forced_breakers LAYER 3

@@ -4,13 +4,20 @@
 #include "base/check.h"
 #include "base/crash_point.h"
 #include "base/status.h"
-#include "orders/lease.h"
 #include "orders/rows.h"
 #include "orders/store.h"
+#include "postgres/decode.h"
 
 // Store methods that look up idempotency keys and create orders. The record of a key that led to
 // a purchase lives as long as its order. Any other can be taken over by a new order, and expires.
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(FoundKey, (),
+                      (same_request, state, reason, acknowledged, lease_left_ms, ended_ago_ms,
+                       rejected_security_code, rejections))
+BOOST_DESCRIBE_STRUCT(StoredResponse, (), (status, body))
+BOOST_DESCRIBE_STRUCT(KeyRecord, (), (found, order_id, attempt, response, customer, recovery_hash))
+
 namespace {
 
 using postgres::Bytes;
@@ -23,11 +30,12 @@ constexpr Statement kFindKeys{
     "FROM unnest($1::bytea[], $2::bytea[]) "
     "WITH ORDINALITY AS wanted(hash, fingerprint, number) LEFT JOIN LATERAL "
     "(SELECT k.order_id, k.rejections, o.fingerprint = wanted.fingerprint AS same_request, "
-    "o.state, o.reason, o.acknowledged, o.attempt, o.response_status, o.response_body, "
-    "o.rejected_security_code, o.recovery_hash, " LEASE_LEFT_MS
-    ", "
-    "(extract(epoch FROM now() - o.updated_at) * 1000)::bigint AS "
-    "ended_ago_ms, " ORDER_CUSTOMER
+    "o.state, coalesce(o.reason, '') AS reason, o.acknowledged, o.attempt, "
+    "coalesce(o.response_status, 0) AS response_status, "
+    "coalesce(o.response_body, '') AS response_body, o.rejected_security_code, "
+    "coalesce(o.recovery_hash, '') AS recovery_hash, orders.lease_left_ms(lease_until), "
+    "(extract(epoch FROM now() - o.updated_at) * 1000)::bigint AS ended_ago_ms, "
+    "o.customer_id, o.created_at"
     " FROM orders.idempotency_key k JOIN orders.orders o USING (order_id) "
     "WHERE k.key_hash = wanted.hash LIMIT 1) AS found ON true "
     "LEFT JOIN LATERAL (SELECT l.order_id FROM orders.lost_order l WHERE l.key_hash = wanted.hash "
@@ -52,10 +60,10 @@ constexpr Statement kInsertOrders{
     "customer_email, customer_key, billing_address, shipping_class, currency, total_minor, "
     "customer_id, shipping_address, recovery_hash, "
     "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language) "
-    "RETURNING (extract(epoch FROM now()) * 1000)::bigint AS database_ms"};
+    "RETURNING now()"};
 
-constexpr Statement kInsertLines{
-    "INSERT INTO orders.order_line (order_id, position, " LINE_COLUMNS
+constexpr postgres::JoinedStatement kInsertLines{
+    "INSERT INTO orders.order_line (order_id, position, ", kLineColumns,
     ") "
     "SELECT * FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::int[], $6::bigint[], "
     "$7::text[], $8::bigint[], $9::int[], $10::bigint[], $11::bigint[], $12::bigint[], "
@@ -70,7 +78,8 @@ constexpr Statement kInsertKeys{
 constexpr Statement kSupersede{
     "WITH updated AS (UPDATE orders.orders SET state = 'rejected', reason = 'superseded', "
     " revision = revision + 1, updated_at = now() "
-    " WHERE order_id = $1 AND state = 'received' AND attempt = $2 AND " LEASE_IS_OVER("lease_until")
+    " WHERE order_id = $1 AND state = 'received' AND attempt = $2 AND "
+    "orders.lease_is_over(lease_until)"
     " RETURNING order_id, attempt, clock), "
     "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
     " SELECT order_id, attempt, '{}', clock FROM updated ON CONFLICT DO NOTHING) "
@@ -218,7 +227,7 @@ absl::StatusOr<base::WallMs> insert_claim(postgres::Transaction& transaction, co
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
   if (results[key].affected() != 1)
     return absl::AlreadyExistsError("another order took the idempotency key");
-  return results[inserted][0].int64("database_ms");
+  return postgres::one<base::WallMs>(results[inserted]);
 }
 
 }  // namespace
@@ -234,29 +243,15 @@ size_t Store::add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* co
                   column(queries, [](const KeyQuery& query) { return Bytes{query.fingerprint}; })});
 }
 
-std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& rows,
-                                                       size_t queries) {
+absl::StatusOr<std::vector<std::optional<KeyRecord>>> Store::read_keys(const postgres::Result& rows,
+                                                                       size_t queries) {
   std::vector<std::optional<KeyRecord>> records(queries);
-  for (const Row& row : rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const Row& row) {
     KeyRecord& record = records.at(static_cast<size_t>(row.int64("number")) - 1).emplace();
-    record.lost_order_id = {row.maybe_text("lost_order_id").value_or("")};
+    if (!row.is_null("order_id")) record = postgres::as<KeyRecord>(row);
+    record.lost_order_id.value = row.raw("lost_order_id");
     record.found.lost_charge = !row.is_null("lost_order_id");
-    if (row.is_null("order_id")) continue;
-    record.found = {row.boolean("same_request"),
-                    state_of(row),
-                    row.maybe_text("reason").value_or(""),
-                    row.boolean("acknowledged"),
-                    row.int64("lease_left_ms"),
-                    row.int64("ended_ago_ms"),
-                    row.boolean("rejected_security_code"),
-                    static_cast<int32_t>(row.int64("rejections")),
-                    record.found.lost_charge};
-    record.order_id = {row.text("order_id")};
-    record.attempt = static_cast<int32_t>(row.int64("attempt"));
-    record.response = response_of(row);
-    record.customer = customer_of(row);
-    record.recovery_hash = row.maybe_bytes("recovery_hash").value_or("");
-  }
+  }));
   return records;
 }
 
@@ -267,7 +262,8 @@ absl::StatusOr<std::optional<KeyRecord>> Store::find_key(const KeyQuery& query,
   const KeyQuery* const only = &query;
   const size_t at = add_find_keys(batch, std::span(&only, 1));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  return std::move(read_keys(results[at], 1).front());
+  BOOKSTORE_ASSIGN_OR_RETURN(auto records, read_keys(results[at], 1));
+  return std::move(records.front());
 }
 
 absl::StatusOr<LeasedOrder> Store::claim(const Claim& claim, base::Deadline deadline) {
@@ -290,7 +286,9 @@ absl::StatusOr<std::vector<base::WallMs>> Store::claim_new_keys(Claims claims,
   BOOKSTORE_CRASH_BEFORE(kClaim);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   BOOKSTORE_CRASH_AFTER(kClaim);
-  return std::vector(claims.size(), results[inserted][0].int64("database_ms"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto database_ms,
+                             postgres::one<base::WallMs>(results[inserted]));
+  return std::vector(claims.size(), database_ms);
 }
 
 absl::StatusOr<LeasedOrder> Store::claim_alone(const Claim& claim, base::Deadline deadline) {

@@ -1,21 +1,24 @@
 #include "orders/cleanup_rows.h"
 
 #include "base/status.h"
-#include "orders/lease.h"
+#include "postgres/decode.h"
 #include "postgres/transaction.h"
 
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(CleanupClaim, (),
+                      (order_id, checked_attempt, tries, instances, clock, final_clock))
+
 namespace {
 
 using postgres::Bytes;
-using postgres::Row;
 using postgres::Statement;
 
 constexpr Statement kClaim{
     "UPDATE orders.cleanup_pending p SET tries = tries + 1, "
     "cleanup_lease_until = now() + $2::bigint * interval '1 millisecond' "
     "WHERE p.order_id = ANY(ARRAY(SELECT order_id FROM orders.cleanup_pending WHERE "
-    LEASE_IS_OVER("cleanup_lease_until")
+    "orders.lease_is_over(cleanup_lease_until)"
     " ORDER BY cleanup_lease_until LIMIT $1 FOR UPDATE SKIP LOCKED)) "
     "RETURNING p.order_id, checked_attempt, tries, instances, clock, "
     "coalesce(final_clock, ''::bytea) AS final_clock"};
@@ -37,16 +40,7 @@ absl::StatusOr<std::vector<CleanupClaim>> claim_cleanup(postgres::Pool& pool, si
                                                         base::DurationMs lease_ms,
                                                         base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kClaim, {limit, lease_ms}, deadline));
-  std::vector<CleanupClaim> claims;
-  for (const Row& row : rows) {
-    claims.push_back({{row.text("order_id")},
-                      static_cast<int32_t>(row.int64("checked_attempt")),
-                      static_cast<int32_t>(row.int64("tries")),
-                      row.texts("instances"),
-                      row.bytes("clock"),
-                      row.bytes("final_clock")});
-  }
-  return claims;
+  return postgres::undamaged<CleanupClaim>(rows);
 }
 
 absl::StatusOr<std::vector<std::string>> write_cleanup(postgres::Pool& pool,
@@ -68,9 +62,7 @@ absl::StatusOr<std::vector<std::string>> write_cleanup(postgres::Pool& pool,
   batch.add(kStep, {ids, tries, finals, retry_ms});
   add_histories(batch, std::move(histories));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  std::vector<std::string> owned_ids;
-  for (const Row& row : results[0]) owned_ids.push_back(row.text("order_id"));
-  return owned_ids;
+  return postgres::all<std::string>(results[0]);
 }
 
 absl::Status finish_cleanup(postgres::Pool& pool, const std::vector<std::string>& order_ids,

@@ -1,66 +1,55 @@
 #include "orders/customer_orders.h"
 
+#include <algorithm>
 #include <map>
 
 #include "base/status.h"
 #include "orders/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(CustomerOrder, (),
+                      (id, state, reason, created_at_ms, updated_at_ms, total, terms, fulfilment))
+BOOST_DESCRIBE_STRUCT(LinkAccess, (), (email, customer_id))
+BOOST_DESCRIBE_STRUCT(LinkRecipient, (), (newest_order, recent_links))
+
 namespace {
 
-#define CUSTOMER_ORDER_COLUMNS                                                              \
-  "order_id, state, coalesce(reason, '') AS reason, currency, total_minor, customer_name, " \
-  "fulfilment, billing_address, shipping_address, "                                         \
-  "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "                         \
-  "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, " PRICE_TERMS
-#define NEWEST_FIRST_PAGE \
-  " AND ($2 = '' OR order_id < $2) AND response_status = 202 ORDER BY order_id DESC LIMIT $3"
+constexpr postgres::JoinedStatement kOfCustomer{"SELECT ", kOrderColumns, R"(,
+    customer_name, billing_address, shipping_address
+  FROM orders.orders WHERE customer_id = $1 AND ($2 = '' OR order_id < $2) AND response_status = 202
+  ORDER BY order_id DESC LIMIT $3)"};
+
 // Access is decided by customer id, so a link does not cover an order without one.
-#define HAS_EMAIL                                              \
-  "order_id = ANY(ARRAY(SELECT order_id FROM " ORDERS_OF_EMAIL \
-  " AS own WHERE customer_id IS NOT NULL))"
+constexpr postgres::JoinedStatement kOfEmail{"SELECT ", kOrderColumns, R"(,
+    customer_name, billing_address, shipping_address
+  FROM orders.orders
+  WHERE order_id = ANY(ARRAY(SELECT order_id FROM orders.of_email($1) WHERE customer_id <> ''))
+    AND ($2 = '' OR order_id < $2) AND response_status = 202
+  ORDER BY order_id DESC LIMIT $3)"};
 
-constexpr postgres::Statement kOfCustomer{
-    "SELECT " CUSTOMER_ORDER_COLUMNS
-    " FROM orders.orders WHERE customer_id = $1" NEWEST_FIRST_PAGE};
-constexpr postgres::Statement kOfEmail{"SELECT " CUSTOMER_ORDER_COLUMNS
-                                       " FROM orders.orders WHERE " HAS_EMAIL NEWEST_FIRST_PAGE};
+constexpr postgres::Statement kLinkAccess{R"(
+  SELECT customer_email AS email, coalesce((
+    SELECT o.customer_id FROM orders.orders o WHERE o.order_id = $2 AND o.response_status = 202
+      AND lower(o.customer_email) = lower(linked.customer_email)), '') AS customer_id
+  FROM orders.orders linked WHERE order_id = $1 AND anonymised_at IS NULL)"};
 
-constexpr postgres::Statement kLinkAccess{
-    "SELECT customer_email, (SELECT o.customer_id FROM orders.orders o WHERE o.order_id = $2 "
-    " AND o.response_status = 202 AND lower(o.customer_email) = lower(linked.customer_email)) "
-    "AS customer_id FROM orders.orders linked WHERE order_id = $1 AND anonymised_at IS NULL"};
-
-constexpr postgres::Statement kLinkRecipient{
-    "WITH covered AS (SELECT order_id FROM orders.orders WHERE " HAS_EMAIL
-    " AND response_status = 202) "
-    "SELECT max(order_id) AS order_id, (SELECT count(*) FROM orders.message "
-    " WHERE order_id = ANY(ARRAY(SELECT order_id FROM covered)) AND kind = 'order_link' "
-    " AND created_at > now() - $2::bigint * interval '1 millisecond') AS links FROM covered"};
-
-constexpr postgres::Statement kLinesOfMany{
-    "SELECT order_id, " LINE_COLUMNS
-    " FROM orders.order_line "
-    "WHERE order_id = ANY($1::text[]) ORDER BY order_id, position"};
-
-ShippingAddress destination_of(const postgres::Row& row) {
-  if (row.is_null("shipping_address"))
-    return {row.text("customer_name"), address_of(row.texts("billing_address"))};
-  const std::vector<std::string> lines = row.texts("shipping_address");
-  return {lines.back(), address_of(lines)};
-}
+constexpr postgres::Statement kLinkRecipient{R"(
+  WITH covered AS (
+    SELECT order_id FROM orders.orders WHERE response_status = 202
+      AND order_id = ANY(ARRAY(SELECT order_id FROM orders.of_email($1) WHERE customer_id <> '')))
+  SELECT max(order_id) AS newest_order, (
+    SELECT count(*) FROM orders.message
+    WHERE order_id = ANY(ARRAY(SELECT order_id FROM covered)) AND kind = 'order_link'
+      AND created_at > now() - $2::bigint * interval '1 millisecond') AS recent_links
+  FROM covered HAVING count(*) > 0)"};
 
 CustomerOrder customer_order_of(const postgres::Row& row) {
-  return {{row.text("order_id")},
-          state_of(row),
-          row.text("reason"),
-          row.int64("created_ms"),
-          row.int64("updated_ms"),
-          {row.text("currency"), row.int64("total_minor")},
-          {},
-          destination_of(row),
-          terms_of(row),
-          row.text("fulfilment")};
+  auto order = postgres::as<CustomerOrder>(row);
+  order.destination = destination_of(row);
+  order.damaged = !row.status().ok();
+  return order;
 }
 
 }  // namespace
@@ -71,18 +60,22 @@ absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& 
   const bool by_email = !query.email.empty();
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
-      pool.query(by_email ? kOfEmail : kOfCustomer,
+      pool.query({by_email ? kOfEmail.sql : kOfCustomer.sql},
                  {by_email ? query.email : query.customer_id, query.after, query.limit}, deadline));
   std::vector<CustomerOrder> found;
   std::vector<std::string> ids;
-  for (const postgres::Row& row : rows) {
+  // A damaged order stays in the list, or else its buyer might order again.
+  postgres::read_each(rows, [&](const postgres::Row& row) {
     ids.push_back(found.emplace_back(customer_order_of(row)).id.value);
-  }
+  }).IgnoreError();
   if (found.empty()) return found;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto lines, pool.query(kLinesOfMany, {ids}, deadline));
-  std::map<std::string, std::vector<Line>> by_order;
-  for (const postgres::Row& row : lines) by_order[row.text("order_id")].push_back(line_of(row));
-  for (CustomerOrder& order : found) order.lines = std::move(by_order[order.id.value]);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lines, pool.query(kLinesOfOrders, {ids}, deadline));
+  postgres::read_each(lines, [&](const postgres::Row& row) {
+    CustomerOrder& order =
+        *std::ranges::find(found, postgres::as<base::OrderId>(row), &CustomerOrder::id);
+    order.lines.push_back(postgres::as<Line>(row));
+    order.damaged |= !row.status().ok();
+  }).IgnoreError();
   return found;
 }
 
@@ -90,20 +83,16 @@ absl::StatusOr<std::optional<LinkAccess>> find_link_access(postgres::Pool& pool,
                                                            const base::OrderId& linked,
                                                            const base::OrderId& requested,
                                                            base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kLinkAccess, {linked.value, requested.value}, deadline));
-  if (rows.empty()) return std::optional<LinkAccess>();
-  return LinkAccess{rows[0].text("customer_email"), rows[0].maybe_text("customer_id").value_or("")};
+  return postgres::maybe_one<LinkAccess>(
+      pool.query(kLinkAccess, {linked.value, requested.value}, deadline));
 }
 
 absl::StatusOr<std::optional<LinkRecipient>> find_link_recipient(postgres::Pool& pool,
                                                                  const std::string& email,
                                                                  base::DurationMs period_ms,
                                                                  base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kLinkRecipient, {email, period_ms}, deadline));
-  if (rows[0].is_null("order_id")) return std::optional<LinkRecipient>();
-  return LinkRecipient{{rows[0].text("order_id")}, rows[0].int64("links")};
+  return postgres::maybe_one<LinkRecipient>(
+      pool.query(kLinkRecipient, {email, period_ms}, deadline));
 }
 
 }  // namespace bookstore::orders

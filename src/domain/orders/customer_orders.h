@@ -23,6 +23,7 @@ struct CustomerOrder {
   ShippingAddress destination;  // The shipping address, or else the billing address.
   PriceTerms terms = {};
   std::string fulfilment = {};  // As in Order.
+  bool damaged = false;         // A field that cannot be read is zero or empty.
 };
 
 struct CustomerQuery {

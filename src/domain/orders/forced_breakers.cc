@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "postgres/error.h"
 #include "resilience/policy_file.h"
 #include "telemetry/log.h"
@@ -81,15 +82,15 @@ absl::Status ForcedBreakers::read(base::Deadline deadline) {
   }
   BOOKSTORE_RETURN_IF_ERROR(rows.status());
   OverrideMap entries;
-  for (const postgres::Row row : *rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(*rows, [&](const postgres::Row& row) {
     const auto traffic_class =
         std::ranges::find(resilience::kTrafficClasses, row.text("traffic_class"),
                           [](TrafficClass one) { return resilience::to_text(one); });
     const auto mode = resilience::mode_from_text(row.text("mode"));
     if (traffic_class == resilience::kTrafficClasses.end() || !mode)
-      continue;  // Written by a newer version.
+      return;  // Written by a newer version.
     entries[{row.text("target"), *traffic_class}] = {*mode, row.text("set_by"), row.text("reason")};
-  }
+  }));
   activate(std::move(entries));
   return absl::OkStatus();
 }

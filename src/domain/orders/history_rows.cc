@@ -8,6 +8,7 @@
 #include "causality/history.h"
 #include "orders/history_compression.h"
 #include "orders/rows.h"
+#include "postgres/decode.h"
 #include "postgres/transaction.h"
 
 namespace bookstore::orders {
@@ -26,30 +27,40 @@ constexpr Statement kAppend{
 constexpr Statement kRelaxed{"SELECT set_config('synchronous_commit', 'off', true)"};
 
 constexpr Statement kOrder{
-    "SELECT coalesce(o.checked_attempt, 0) AS checked_attempt, o.state <> 'received' AND "
+    "SELECT o.order_id, coalesce(o.checked_attempt, 0) AS checked_attempt, "
+    "o.state <> 'received' AND "
     "NOT EXISTS (SELECT FROM orders.cleanup_pending p WHERE p.order_id = o.order_id "
     " AND p.final_clock IS NULL) AS cleaned_up, o.state, o.clock, o.history_deleted "
     "FROM orders.orders o WHERE o.order_id = $1"};
 
+struct TimelineOrder {
+  int32_t checked_attempt = 0;
+  bool cleaned_up = false;
+  State state = State::kReceived;
+  std::string clock;
+  bool history_deleted = false;
+};
+BOOST_DESCRIBE_STRUCT(TimelineOrder, (),
+                      (checked_attempt, cleaned_up, state, clock, history_deleted))
+
 // Excludes abandoned attempts, which have their own timelines.
 constexpr Statement kHistories{
-    "SELECT e.compressed FROM orders.event e JOIN orders.orders o USING (order_id) "
+    "SELECT order_id, e.compressed FROM orders.event e JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND (e.attempt = 0 OR e.attempt >= coalesce(o.checked_attempt, "
     "o.attempt))"};
 
 constexpr Statement kAbandoned{
-    "SELECT e.attempt, e.compressed FROM orders.event e "
+    "SELECT order_id, e.attempt, e.compressed FROM orders.event e "
     "JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND e.attempt BETWEEN 1 AND coalesce(o.checked_attempt, o.attempt) - 1 "
     "ORDER BY e.attempt DESC LIMIT 100"};
 
 // Decodes the row's events and appends them to `events`.
-absl::Status add_events(const Row& row, std::vector<causality::Event>& events) {
-  const auto bundles = decompress_history(row.bytes("compressed"));
+void add_events(const Row& row, std::vector<causality::Event>& events) {
+  const auto bundles = decompress_history(row.text("compressed"));
   auto decoded = bundles ? causality::decode_bundles(*bundles) : std::nullopt;
-  if (!decoded) return absl::DataLossError("a history in orders.event is corrupt");
+  if (!decoded) return row.reject("compressed", "is not a history");
   for (causality::Event& event : *decoded) events.push_back(std::move(event));
-  return absl::OkStatus();
 }
 
 // Returns true if `events` reach every entry of the order's vector clock.
@@ -111,14 +122,14 @@ absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const base::O
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (results[0].empty()) return absl::NotFoundError("no such order");
   std::vector<causality::Event> events;
-  for (const Row& row : results[1]) BOOKSTORE_RETURN_IF_ERROR(add_events(row, events));
-  const Row order = results[0][0];
-  const bool cleaned_up = order.boolean("cleaned_up");
+  BOOKSTORE_RETURN_IF_ERROR(
+      postgres::read_each(results[1], [&](const Row& row) { add_events(row, events); }));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order, postgres::one<TimelineOrder>(results[0]));
   const bool complete =
-      cleaned_up && terminal(state_of(order)) && covers_clock(events, order.bytes("clock"));
-  StoredTimeline stored{static_cast<int32_t>(order.int64("checked_attempt")), cleaned_up,
+      order.cleaned_up && terminal(order.state) && covers_clock(events, order.clock);
+  StoredTimeline stored{order.checked_attempt, order.cleaned_up,
                         causality::make_timeline(std::move(events))};
-  stored.expired = order.boolean("history_deleted");
+  stored.expired = order.history_deleted;
   stored.timeline.in_progress = !complete && !stored.expired;
   return stored;
 }
@@ -128,9 +139,9 @@ absl::StatusOr<std::vector<AbandonedAttempt>> read_abandoned_attempts(postgres::
                                                                       base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kAbandoned, {order_id.value}, deadline));
   std::map<int32_t, std::vector<causality::Event>> events;
-  for (const Row& row : rows) {
-    BOOKSTORE_RETURN_IF_ERROR(add_events(row, events[static_cast<int32_t>(row.int64("attempt"))]));
-  }
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const Row& row) {
+    add_events(row, events[static_cast<int32_t>(row.int64("attempt"))]);
+  }));
   std::vector<AbandonedAttempt> attempts;
   for (auto& [attempt, its_events] : events) {
     attempts.push_back({attempt, causality::make_timeline(std::move(its_events))});

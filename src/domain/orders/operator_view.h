@@ -109,6 +109,8 @@ struct ListedOrder {
   std::optional<double> fraud_score;
   std::optional<base::WallMs> review_until_ms;
   std::string fulfilment = {};  // Empty unless the order is completed.
+  // Empty unless the order's row is damaged. A field that cannot be read is then zero or empty.
+  std::string damage = {};
 };
 
 struct OrderList {

@@ -6,6 +6,7 @@
 #include "base/status.h"
 #include "orders/rows.h"
 #include "orders/store.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
 namespace {
@@ -113,9 +114,9 @@ absl::StatusOr<std::vector<bool>> Store::write_outcomes(Outcomes outcomes,
   BOOKSTORE_CRASH_AFTER(kOutcome);
   // A batch may hold two attempts at the same order, so match results by order and attempt.
   std::set<std::pair<std::string, int64_t>> written;
-  for (const postgres::Row& row : rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     written.emplace(row.text("order_id"), row.int64("attempt"));
-  }
+  }));
   std::vector<bool> won;
   for (const Outcome* outcome : outcomes) {
     won.push_back(written.contains({outcome->order_id.value, outcome->attempt}));

@@ -3,8 +3,13 @@
 #include "base/check.h"
 #include "base/status.h"
 #include "orders/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(OrderOfEmail, (), (id, customer_id))
+BOOST_DESCRIBE_STRUCT(Erasure, (), (finished, unfinished, related))
+
 namespace {
 
 using postgres::Statement;
@@ -18,45 +23,59 @@ constexpr Statement kTryLockRetention{
     "SELECT pg_try_advisory_xact_lock(1919251557) AS locked, "
     "set_config('enable_sort', 'off', true)"};
 
-// The checkers' events are stored during the clean-up.
-#define IS_CLEANED_UP \
-  "NOT EXISTS (SELECT FROM orders.cleanup_pending p WHERE p.order_id = o.order_id)"
-
+// Retention and erasure share the next two conditions on orders.orders o.
 // A lost dispute blocks shipments and refunds, so its order's parcel is no longer owed.
-#define OWES_PARCEL                                                                   \
-  "(o.state || '' = 'completed' AND o.fulfilment IN ('unshipped', 'partly_shipped') " \
-  "AND NOT EXISTS (SELECT FROM orders.dispute d WHERE d.order_id = o.order_id "       \
-  " AND d.status = 'lost' OFFSET 0))"
+constexpr char kOwesParcel[] = R"(
+  (o.state || '' = 'completed' AND o.fulfilment IN ('unshipped', 'partly_shipped') AND NOT EXISTS (
+    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status = 'lost' OFFSET 0)))";
 // The owner may need the buyer's details to settle any of these.
-#define HAS_OPEN_CLAIM                                                       \
-  "EXISTS (SELECT FROM orders.refund r WHERE r.order_id = o.order_id "       \
-  " AND r.status || '' NOT IN ('succeeded', 'paid_outside') "                \
-  "UNION ALL SELECT FROM orders.withdrawal w WHERE w.order_id = o.order_id " \
-  " AND num_nulls(w.closed_at) = 1 "                                         \
-  "UNION ALL SELECT FROM orders.dispute d WHERE d.order_id = o.order_id "    \
-  " AND d.status || '' = 'open')"
+constexpr char kHasOpenClaim[] = R"(
+  EXISTS (
+    SELECT FROM orders.refund r
+    WHERE r.order_id = o.order_id AND r.status || '' NOT IN ('succeeded', 'paid_outside')
+    UNION ALL
+    SELECT FROM orders.withdrawal w WHERE w.order_id = o.order_id AND num_nulls(w.closed_at) = 1
+    UNION ALL
+    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status || '' = 'open'))";
 
-// Each condition starts with the predicate of a partial index on orders.orders.
-#define DUE_ORDERS(condition)                                        \
-  "SELECT order_id FROM orders.orders o WHERE " condition            \
-  " AND updated_at < now() - $1::bigint * interval '1 millisecond' " \
-  "AND NOT " IS_UNRESOLVED_LOSS " ORDER BY updated_at LIMIT $2 FOR UPDATE SKIP LOCKED"
+// Ends the next four statements. Each starts with the predicate of a partial index.
+constexpr char kAndIsDue[] = R"(
+    AND updated_at < now() - $1::bigint * interval '1 millisecond' AND NOT EXISTS (
+      SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id AND l.resolved_at IS NULL)
+  ORDER BY updated_at LIMIT $2 FOR UPDATE SKIP LOCKED)";
 
 // An order that was rejected after a 202 stays, because it is in its customer's order history.
 // `reconcile` needs the row of a lost order.
-constexpr Statement kDueRejectedOrders{
-    DUE_ORDERS("state = 'rejected' AND NOT acknowledged AND " IS_CLEANED_UP
-               " AND NOT EXISTS (SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id)")};
-constexpr Statement kDueUnsoldKeys{
-    DUE_ORDERS("state IN ('rejected', 'failed') AND NOT key_deleted")};
-constexpr Statement kDueHistories{
-    DUE_ORDERS(IS_TERMINAL " AND NOT history_deleted AND " IS_CLEANED_UP)};
+constexpr postgres::JoinedStatement kDueRejectedOrders{
+    R"(
+  SELECT order_id FROM orders.orders o WHERE state = 'rejected' AND NOT acknowledged
+    AND NOT EXISTS (SELECT FROM orders.cleanup_pending p WHERE p.order_id = o.order_id)
+    AND NOT EXISTS (SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id))",
+    kAndIsDue,
+};
+constexpr postgres::JoinedStatement kDueUnsoldKeys{
+    R"(
+  SELECT order_id FROM orders.orders o WHERE state IN ('rejected', 'failed') AND NOT key_deleted)",
+    kAndIsDue,
+};
+// The checkers' events are stored during the clean-up.
+constexpr postgres::JoinedStatement kDueHistories{
+    R"(
+  SELECT order_id FROM orders.orders o
+  WHERE state IN ('completed', 'failed', 'rejected', 'canceled') AND NOT history_deleted
+    AND NOT EXISTS (SELECT FROM orders.cleanup_pending p WHERE p.order_id = o.order_id))",
+    kAndIsDue,
+};
 // A shop that records no shipments must not keep addresses for ever, hence the 90 days. They start
 // again after a gap in the dates, which makes the age of an order uncertain.
-constexpr Statement kDuePersonalData{DUE_ORDERS(
-    IS_TERMINAL " AND anonymised_at IS NULL AND NOT " HAS_OPEN_CLAIM
-                " AND NOT (greatest(updated_at, (SELECT gap_at FROM orders.retention_clock))"
-                " > now() - interval '90 days' AND " OWES_PARCEL ")")};
+constexpr postgres::JoinedStatement kDuePersonalData{
+    R"(
+  SELECT order_id FROM orders.orders o
+  WHERE state IN ('completed', 'failed', 'rejected', 'canceled') AND anonymised_at IS NULL
+    AND NOT (greatest(updated_at, (SELECT gap_at FROM orders.retention_clock))
+             > now() - interval '90 days' AND )",           kOwesParcel, ") AND NOT ",
+    kHasOpenClaim, kAndIsDue,
+};
 
 constexpr Statement kDeleteOrders{
     "WITH keys AS (DELETE FROM orders.idempotency_key WHERE order_id = ANY($1::text[])), "
@@ -88,7 +107,7 @@ constexpr Statement kForgetPurchases{
     " UNION SELECT encode(customer_key, 'hex') "
     " FROM (SELECT DISTINCT customer_key, customer_email FROM erased OFFSET 0) e WHERE NOT EXISTS ("
     "  SELECT FROM orders.orders o WHERE lower(o.customer_email) = lower(e.customer_email) "
-    "  AND " IS_TERMINAL
+    "  AND state IN ('completed', 'failed', 'rejected', 'canceled')"
     " AND o.customer_email <> '' AND o.customer_key = e.customer_key "
     "  AND o.state || '' = 'completed' AND o.order_id <> ALL($1::text[]) OFFSET 0)))"};
 constexpr Statement kForgetCards{"SELECT payment.forget_cards($1::text[])"};
@@ -118,11 +137,13 @@ constexpr Statement kAnonymiseFulfilment{
     "UPDATE orders.withdrawal SET note = '' WHERE order_id = ANY($1::text[])"};
 
 constexpr Statement kPageOfEmail{
-    "SELECT order_id, coalesce(customer_id, '') AS customer_id FROM " ORDERS_OF_EMAIL
-    " AS own WHERE order_id > $2 ORDER BY order_id LIMIT $3"};
-constexpr Statement kOrdersToErase{
-    "WITH own AS " ORDERS_OF_EMAIL
-    ", checked AS (SELECT order_id, finished AND (SELECT NOT (" OWES_PARCEL " OR " HAS_OPEN_CLAIM
+    "SELECT order_id AS id, coalesce(customer_id, '') AS customer_id FROM orders.of_email($1) "
+    "WHERE order_id > $2 ORDER BY order_id LIMIT $3"};
+
+constexpr postgres::JoinedStatement kOrdersToErase{
+    "WITH own AS (SELECT * FROM orders.of_email($1)), "
+    "checked AS (SELECT order_id, finished AND (SELECT NOT (",
+    kOwesParcel, " OR ", kHasOpenClaim,
     ") FROM orders.orders o WHERE o.order_id = own.order_id) AS finished FROM own)"
     " SELECT ARRAY(SELECT order_id FROM checked WHERE finished ORDER BY 1) AS finished, "
     "ARRAY(SELECT order_id FROM checked WHERE NOT finished ORDER BY 1) AS unfinished, "
@@ -171,12 +192,12 @@ absl::StatusOr<size_t> apply_retention(postgres::Pool& pool, const RetentionBatc
   const absl::Status done =
       postgres::in_transaction(pool, deadline, [&](Transaction& transaction) -> absl::Status {
         order_ids.clear();
-        BOOKSTORE_ASSIGN_OR_RETURN(const auto lock, transaction.query(kTryLockRetention));
-        if (!lock[0].boolean("locked")) return absl::OkStatus();
+        BOOKSTORE_ASSIGN_OR_RETURN(const bool locked,
+                                   postgres::one<bool>(transaction.query(kTryLockRetention)));
+        if (!locked) return absl::OkStatus();
         BOOKSTORE_ASSIGN_OR_RETURN(
-            const auto due,
-            transaction.query(statements.select_due, {batch.period_ms, batch.orders_max}));
-        for (const postgres::Row& row : due) order_ids.push_back(row.text("order_id"));
+            order_ids, postgres::all<std::string>(transaction.query(
+                           statements.select_due, {batch.period_ms, batch.orders_max})));
         if (order_ids.empty()) return absl::OkStatus();
         if (statements.apply == nullptr) return anonymise(transaction, order_ids);
         return transaction.query(*statements.apply, {order_ids}).status();
@@ -189,19 +210,14 @@ absl::StatusOr<std::vector<OrderOfEmail>> orders_of_email(postgres::Pool& pool,
                                                           const std::string& email,
                                                           const std::string& after, size_t limit,
                                                           base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kPageOfEmail, {email, after, limit}, deadline));
-  std::vector<OrderOfEmail> found;
-  for (const postgres::Row& row : rows)
-    found.push_back({{row.text("order_id")}, row.text("customer_id")});
-  return found;
+  return postgres::all<OrderOfEmail>(pool.query(kPageOfEmail, {email, after, limit}, deadline));
 }
 
 absl::StatusOr<std::string> fraud_record_of(postgres::Pool& pool, const base::OrderId& order_id,
                                             base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kFraudRecord, {order_id.value}, deadline));
   if (rows.empty()) return absl::NotFoundError("no such order");
-  return rows[0].text("record");
+  return postgres::one<std::string>(rows);
 }
 
 absl::StatusOr<Erasure> erase_customer(postgres::Pool& pool, const std::string& email,
@@ -210,9 +226,8 @@ absl::StatusOr<Erasure> erase_customer(postgres::Pool& pool, const std::string& 
   const absl::Status done =
       postgres::in_transaction(pool, deadline, [&](Transaction& transaction) -> absl::Status {
         BOOKSTORE_RETURN_IF_ERROR(transaction.query(kLockRetention).status());
-        BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kOrdersToErase, {email}));
-        erasure = {rows[0].texts("finished"), rows[0].texts("unfinished"),
-                   rows[0].texts("related")};
+        BOOKSTORE_ASSIGN_OR_RETURN(
+            erasure, postgres::one<Erasure>(transaction.query(kOrdersToErase, {email})));
         if (mode == ErasureMode::kDryRun || erasure.finished.empty() || !erasure.unfinished.empty())
           return absl::OkStatus();
         return anonymise(transaction, erasure.finished);

@@ -69,7 +69,7 @@ class PersonalData : public OrdersStore {
     const std::string array = "SELECT ARRAY(" + query + ")::text[] AS texts";
     const auto rows = database().pool().query({array}, {}, deadline());
     EXPECT_TRUE(rows.ok()) << rows.status() << " in " << query;
-    return rows.ok() ? (*rows)[0].texts("texts") : std::vector<std::string>();
+    return rows.ok() ? rows->row_or_die().texts("texts") : std::vector<std::string>();
   }
 
   // Creates an order that has been in `state` for `days`, with a value in every personal column.

@@ -5,12 +5,12 @@
 #include "causality/vector_clock.h"
 #include "orders/rows.h"
 #include "orders/store.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
 namespace {
 
 using postgres::Param;
-using postgres::Row;
 using postgres::Statement;
 
 // Applies a batch of executor transitions. It notifies for every order in the batch, even if the
@@ -30,14 +30,25 @@ constexpr Statement kProject{
     " FROM t WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[]) "
     " AND o.executor_index < t.index "
     " AND o.state || '>' || t.state = ANY($5::text[]) RETURNING o.order_id, o.state) "
-    "SELECT t.order_id, updated.order_id IS NOT NULL AS applied, o.state, o.executor_index, "
-    " (extract(epoch FROM o.accept_before) * 1000)::bigint AS accept_before_ms, "
+    "SELECT t.order_id, updated.order_id IS NOT NULL AS applied, o.state, "
+    " coalesce(o.executor_index, 0) AS executor_index, o.accept_before, "
     " (SELECT pg_notify('orders_completed', '') FROM updated m WHERE m.state = 'completed' LIMIT "
     "1), "
     " pg_notify('order_changed', t.order_id) "
     "FROM t LEFT JOIN updated ON updated.order_id = t.order_id "
     "LEFT JOIN orders.published_executions o "
     "ON o.order_id = t.order_id AND o.order_id = ANY($1::text[])"};
+
+// A row of kProject, with the order's values from before the update.
+struct ProjectedRow {
+  std::string order_id;
+  bool applied = false;
+  std::optional<State> state;  // Empty if the order does not exist.
+  uint64_t executor_index = 0;
+  std::optional<base::WallMs> accept_before_ms;
+};
+BOOST_DESCRIBE_STRUCT(ProjectedRow, (),
+                      (order_id, applied, state, executor_index, accept_before_ms))
 
 constexpr Statement kRecordProjection{"SELECT executor.record_projection($1, $2)"};
 
@@ -70,24 +81,21 @@ absl::StatusOr<std::map<std::string, std::string>> joined_clocks(
     postgres::Transaction& transaction, const std::map<std::string, Transition>& by_id) {
   std::vector<std::string> ids;
   for (const auto& [id, transition] : by_id) ids.push_back(id);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kClocks, {ids}));
-  std::map<std::string, std::string> clocks;
-  for (const Row& row : rows) {
-    const std::string id = row.text("order_id");
-    clocks[id] = join_clocks(row.bytes("clock"), by_id.at(id).clock);
-  }
+  BOOKSTORE_ASSIGN_OR_RETURN(auto clocks,
+                             postgres::by_key<std::string>(transaction.query(kClocks, {ids})));
+  for (auto& [id, clock] : clocks) clock = join_clocks(clock, by_id.at(id).clock);
   return clocks;
 }
 
 // Returns true if the row is terminal after a terminal transition. `row` holds the values from
 // before the update.
-bool settles(Projection verdict, const Row& row) {
+bool settles(Projection verdict, const ProjectedRow& row) {
   switch (verdict) {
     case Projection::kApply:
     case Projection::kDuplicate:
       return true;
     case Projection::kOlder:
-      return terminal(state_of(row));
+      return terminal(*row.state);
     case Projection::kIllegal:
       break;
   }
@@ -119,7 +127,7 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
   ProjectionReport report;
   if (transitions.empty()) return report;
   const auto by_id = newest(transitions);
-  postgres::Result rows;
+  std::vector<ProjectedRow> rows;
   BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
       pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         BOOKSTORE_ASSIGN_OR_RETURN(auto clocks, joined_clocks(transaction, by_id));
@@ -131,33 +139,30 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
                     std::ranges::max(transitions, {}, &Transition::index).index});
         }
         BOOKSTORE_ASSIGN_OR_RETURN(auto results, transaction.commit(std::move(last)));
-        rows = std::move(results.front());
+        rows = postgres::undamaged<ProjectedRow>(results.front());  // The others stay unsettled.
         // The result has the rows' values from before the update. If a transition was legal but not
         // applied, the row changed concurrently and the projection must be retried. That is safe
         // because it is idempotent.
-        for (const Row& row : rows) {
-          if (row.is_null("state") || row.boolean("applied")) continue;
-          const Transition& transition = by_id.at(row.text("order_id"));
-          if (classify_projection(
-                  {state_of(row), static_cast<uint64_t>(row.int64("executor_index"))},
-                  {transition.state, transition.index}) == Projection::kApply) {
+        for (const ProjectedRow& row : rows) {
+          if (!row.state || row.applied) continue;
+          const Transition& transition = by_id.at(row.order_id);
+          if (classify_projection({*row.state, row.executor_index},
+                                  {transition.state, transition.index}) == Projection::kApply) {
             return absl::AbortedError("an order changed during projection; retry");
           }
         }
         return absl::OkStatus();
       }));
-  for (const Row& row : rows) {
-    if (row.is_null("state")) {
+  for (const ProjectedRow& row : rows) {
+    if (!row.state) {
       ++report.missing;
       continue;
     }
-    const Transition& transition = by_id.at(row.text("order_id"));
+    const Transition& transition = by_id.at(row.order_id);
     const Projection verdict =
-        classify_projection({state_of(row), static_cast<uint64_t>(row.int64("executor_index"))},
-                            {transition.state, transition.index});
+        classify_projection({*row.state, row.executor_index}, {transition.state, transition.index});
     if (terminal(transition.state) && settles(verdict, row)) {
-      report.settled.push_back(
-          {transition.order_id, row.maybe_int64("accept_before_ms").value_or(0)});
+      report.settled.push_back({transition.order_id, row.accept_before_ms.value_or(0)});
     }
     switch (verdict) {
       case Projection::kApply:

@@ -3,25 +3,29 @@
 #include "base/status.h"
 #include "orders/rows.h"
 #include "orders/store.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(OrderForReview, (),
+                      (order_id, state, revision, total, shipping_class, card_token, clock))
+
 namespace {
 
 using postgres::Bytes;
 using postgres::Param;
-using postgres::Row;
 using postgres::Statement;
 
-#define REVIEWED                                                       \
-  "order_id, state, revision, shipping_class, currency, total_minor, " \
-  "coalesce(card_token, '') AS card_token, clock "
+constexpr Statement kReadReview{R"(
+  SELECT order_id, state, revision, shipping_class, currency, total_minor,
+    coalesce(card_token, '') AS card_token, clock
+  FROM orders.orders WHERE order_id = $1)"};
 
-constexpr Statement kReadReview{"SELECT " REVIEWED "FROM orders.orders WHERE order_id = $1"};
-
-constexpr Statement kOverdueReviews{
-    "SELECT " REVIEWED
-    "FROM orders.orders WHERE state = 'in_review' AND review_until <= now() "
-    "ORDER BY review_until LIMIT $1"};
+constexpr Statement kOverdueReviews{R"(
+  SELECT order_id, state, revision, shipping_class, currency, total_minor,
+    coalesce(card_token, '') AS card_token, clock
+  FROM orders.orders WHERE state = 'in_review' AND review_until <= now()
+  ORDER BY review_until LIMIT $1)"};
 
 // The compare-and-set shared by approval, decline, cancellation and the overdue sweep.
 constexpr Statement kDecideReview{
@@ -34,20 +38,6 @@ constexpr Statement kDecideReview{
     "WHERE order_id = $1 AND state = 'in_review' AND revision = $2 RETURNING order_id, attempt) "
     "SELECT attempt, pg_notify('order_changed', order_id) FROM decided"};
 
-OrderForReview read_reviewed(const Row& row) {
-  OrderForReview order;
-  order.order_id = {row.text("order_id")};
-  order.state = state_of(row);
-  order.revision = row.int64("revision");
-  order.total = {row.text("currency"), row.int64("total_minor")};
-  const auto shipping_class = shipping_class_from_text(row.raw("shipping_class"));
-  BOOKSTORE_CHECK(shipping_class.has_value(), "unknown shipping class in orders.orders");
-  order.shipping_class = *shipping_class;
-  order.card_token = row.text("card_token");
-  order.clock = row.bytes("clock");
-  return order;
-}
-
 }  // namespace
 
 absl::StatusOr<OrderForReview> Store::read_review(const base::OrderId& order_id,
@@ -58,17 +48,15 @@ absl::StatusOr<OrderForReview> Store::read_review(const base::OrderId& order_id,
   batch.add(kOrderLines, {order_id.value});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (results[0].empty()) return absl::NotFoundError("no such order");
-  OrderForReview order = read_reviewed(results[0][0]);
-  order.lines = read_lines(results[1]);
+  BOOKSTORE_ASSIGN_OR_RETURN(OrderForReview order, postgres::one<OrderForReview>(results[0]));
+  BOOKSTORE_ASSIGN_OR_RETURN(order.lines, postgres::all<Line>(results[1]));
   return order;
 }
 
 absl::StatusOr<std::vector<OrderForReview>> Store::overdue_reviews(size_t limit,
                                                                    base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kOverdueReviews, {limit}, deadline));
-  std::vector<OrderForReview> overdue;
-  for (const Row& row : rows) overdue.push_back(read_reviewed(row));
-  return overdue;
+  return postgres::undamaged<OrderForReview>(rows);
 }
 
 absl::StatusOr<std::optional<int32_t>> Store::decide_review(const ReviewDecision& decision,
@@ -92,8 +80,7 @@ absl::StatusOr<std::optional<int32_t>> Store::decide_review(const ReviewDecision
                    approved ? Param(decision.accept_before_ms) : Param(std::nullopt)},
                   deadline));
   BOOKSTORE_CRASH_AFTER(kReview);
-  if (rows.empty()) return std::optional<int32_t>();
-  return static_cast<int32_t>(rows[0].int64("attempt"));
+  return postgres::maybe_one<int32_t>(rows);
 }
 
 }  // namespace bookstore::orders

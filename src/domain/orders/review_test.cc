@@ -155,7 +155,8 @@ TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
         {"SELECT (extract(epoch FROM accept_before) * 1000)::bigint AS ms FROM orders.orders "
          "WHERE order_id = $1"},
         {order.order_id.value}, deadline());
-    EXPECT_EQ(order.accept_before_ms, (*row)[0].int64("ms")) << "must be stored before sending";
+    EXPECT_EQ(order.accept_before_ms, row->row_or_die().int64("ms"))
+        << "must be stored before sending";
     EXPECT_EQ(order.accept_before_ms, later_ms);
   }
 }

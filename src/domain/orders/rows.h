@@ -4,71 +4,67 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
+#include "crypto/customer_token.h"
 #include "orders/store.h"
+#include "postgres/decode.h"
 #include "postgres/param.h"
 #include "postgres/result.h"
 
 // Helpers that convert between rows of the `orders` schema and C++ types. Internal to this module
-// and src/domain/fulfilment.
+// and those that read whole orders: fulfilment and documents.
 
 namespace bookstore::orders {
-
-// CHECK-fails if the `state` column holds an unknown state.
-inline State state_of(const postgres::Row& row) {
-  const auto state = state_from_text(row.raw("state"));
-  BOOKSTORE_CHECK(state.has_value(), "unknown order state in orders.orders");
-  return *state;
-}
 
 inline std::optional<std::string> text_or_null(const std::string& text) {
   return text.empty() ? std::nullopt : std::optional(text);
 }
 
-// Reads the stored HTTP response of the checkout. The status is 0 if there is none yet.
-inline StoredResponse response_of(const postgres::Row& row) {
-  return {static_cast<int>(row.maybe_int64("response_status").value_or(0)),
-          row.maybe_bytes("response_body").value_or("")};
+// The columns of a Line.
+inline constexpr char kLineColumns[] = R"(
+  book_id, title, quantity, unit_price_minor, condition, discount_minor, rate_basis_points,
+  goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor )";
+BOOST_DESCRIBE_STRUCT(LineParts, (),
+                      (discount_minor, rate_basis_points, goods_minor, goods_tax_minor,
+                       delivery_minor, delivery_tax_minor))
+BOOST_DESCRIBE_STRUCT(Line, (), (book_id, title, quantity, unit_price_minor, condition, parts))
+
+inline constexpr postgres::JoinedStatement kOrderLines{
+    "SELECT order_id, ", kLineColumns,
+    "FROM orders.order_line WHERE order_id = $1 ORDER BY position"};
+inline constexpr postgres::JoinedStatement kLinesOfOrders{
+    "SELECT order_id, ", kLineColumns,
+    "FROM orders.order_line WHERE order_id = ANY($1::text[]) ORDER BY order_id, position"};
+
+// The columns of an Order, which then lacks its lines and suggestions.
+inline constexpr char kOrderColumns[] = R"(
+  order_id AS id, state, coalesce(reason, '') AS reason, revision, created_at, updated_at, currency,
+  total_minor, shipping_class, coalesce(card_brand, '') AS card_brand,
+  coalesce(card_last4, '') AS card_last4, degraded, clock, coalesce(customer_id, '') AS customer_id,
+  pay_until, fulfilment, tax_included, tax_country, delivery_days_min, delivery_days_max,
+  coalesce(voucher_code, '') AS voucher_code )";
+BOOST_DESCRIBE_STRUCT(PriceTerms, (),
+                      (tax_included, tax_country, delivery_days_min, delivery_days_max,
+                       voucher_code))
+BOOST_DESCRIBE_STRUCT(Order, (),
+                      (id, state, reason, revision, created_at_ms, updated_at_ms, total,
+                       shipping_class, card_brand, card_last4, degraded, clock, customer_id,
+                       pay_until_ms, terms, fulfilment))
+BOOST_DESCRIBE_STRUCT(Customer, (), (name, email))
+
+// Lists show an order in an unknown state as one that needs attention.
+inline void decode_column(const postgres::Row& row, std::string_view column, State& state) {
+  state = postgres::parsed(row, column, state_from_text, State::kNeedsAttention);
 }
 
-// Column lists, read by line_of() and terms_of().
-#define LINE_COLUMNS                                                                           \
-  "book_id, title, quantity, unit_price_minor, condition, discount_minor, rate_basis_points, " \
-  "goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor"
-#define PRICE_TERMS "tax_included, tax_country, delivery_days_min, delivery_days_max, voucher_code"
+inline void decode_column(const postgres::Row& row, std::string_view column, ShippingClass& value) {
+  value = postgres::parsed(row, column, shipping_class_from_text);
+}
 
-inline constexpr postgres::Statement kOrderLines{"SELECT " LINE_COLUMNS
-                                                 " FROM orders.order_line "
-                                                 "WHERE order_id = $1 ORDER BY position"};
-
-// Column list for a SELECT or RETURNING clause, read by customer_of().
-#define ORDER_CUSTOMER                                                                            \
-  "coalesce(customer_id, '') AS customer_id, (extract(epoch FROM created_at) * 1000)::bigint AS " \
-  "created_ms"
-
-// The end of a review that begins now. It is well before a card's hold expires, usually after seven
-// days (docs/protocol.md R1).
-#define REVIEW_UNTIL "now() + interval '4 days'"
-
-#define IS_TERMINAL "state IN ('completed', 'failed', 'rejected', 'canceled')"
-#define IS_UNRESOLVED_LOSS                                                 \
-  "EXISTS (SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id " \
-  "AND l.resolved_at IS NULL)"
-
-// The orders of the e-mail address $1. The first branch uses the index by address, the second those
-// of the unfinished states.
-#define ORDERS_OF_EMAIL                                                                      \
-  "(SELECT order_id, customer_id, NOT " IS_UNRESOLVED_LOSS                                   \
-  " AS finished FROM orders.orders o "                                                       \
-  " WHERE lower(customer_email) = lower($1) AND " IS_TERMINAL                                \
-  " AND customer_email <> '' "                                                               \
-  " UNION ALL SELECT order_id, customer_id, false FROM orders.orders "                       \
-  " WHERE lower(customer_email) = lower($1) AND (state = 'received' OR state = 'in_review' " \
-  "  OR state = 'awaiting_payment' "                                                         \
-  "  OR state IN ('submitting', 'accepted', 'executing', 'needs_attention')) OFFSET 0)"
-
-inline OrderCustomer customer_of(const postgres::Row& row) {
-  return {row.text("customer_id"), row.int64("created_ms")};
+// Reads the columns customer_id and created_at.
+inline void decode_column(const postgres::Row& row, std::string_view, OrderCustomer& customer) {
+  customer = {std::string(row.raw("customer_id")), row.int64("created_at")};
+  if (!customer.id.empty() && !crypto::valid_customer_id(customer.id))
+    row.reject("customer_id", "is malformed");
 }
 
 // An address is stored as an array of six strings. A shipping address has the recipient's name as a
@@ -82,64 +78,34 @@ inline std::vector<std::string> lines_of(const ShippingAddress& shipping) {
   lines.push_back(shipping.name);
   return lines;
 }
-inline Address address_of(const std::vector<std::string>& lines) {
-  BOOKSTORE_CHECK(lines.size() >= 6, "stored address has only ", lines.size(), " fields");
-  return {lines[0], lines[1], lines[2], lines[3], lines[4], lines[5]};
-}
-
-inline PriceTerms terms_of(const postgres::Row& row) {
-  return PriceTerms{row.boolean("tax_included"), row.text("tax_country"),
-                    static_cast<uint32_t>(row.int64("delivery_days_min")),
-                    static_cast<uint32_t>(row.int64("delivery_days_max")),
-                    row.maybe_text("voucher_code").value_or("")};
-}
-
-inline Line line_of(const postgres::Row& row) {
-  Line line{row.text("book_id"), row.text("title"), static_cast<uint32_t>(row.int64("quantity")),
-            row.int64("unit_price_minor"), row.text("condition")};
-  line.parts = {row.int64("discount_minor"), static_cast<int32_t>(row.int64("rate_basis_points")),
-                row.int64("goods_minor"),    row.int64("goods_tax_minor"),
-                row.int64("delivery_minor"), row.int64("delivery_tax_minor")};
-  return line;
-}
-
-// Column list, read by order_of().
-#define ORDER_COLUMNS                                                                             \
-  "order_id, state, coalesce(reason, '') AS reason, revision, shipping_class, currency, "         \
-  "total_minor, coalesce(card_brand, '') AS card_brand, coalesce(card_last4, '') AS card_last4, " \
-  "degraded, clock, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "              \
-  "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, "                               \
-  "(extract(epoch FROM pay_until) * 1000)::bigint AS pay_until_ms, "                              \
-  "coalesce(customer_id, '') AS customer_id, fulfilment, " PRICE_TERMS
-
-// Returns the order without its lines and suggestions.
-inline Order order_of(const postgres::Row& row) {
-  Order order;
-  order.id = {row.text("order_id")};
-  order.state = state_of(row);
-  order.reason = row.text("reason");
-  order.revision = row.int64("revision");
-  order.created_at_ms = row.int64("created_ms");
-  order.updated_at_ms = row.int64("updated_ms");
-  order.total = {row.text("currency"), row.int64("total_minor")};
-  const auto shipping_class = shipping_class_from_text(row.raw("shipping_class"));
-  BOOKSTORE_CHECK(shipping_class.has_value(), "unknown shipping class in orders.orders");
-  order.shipping_class = *shipping_class;
-  order.terms = terms_of(row);
-  order.card_brand = row.text("card_brand");
-  order.card_last4 = row.text("card_last4");
-  order.degraded = row.texts("degraded");
-  order.pay_until_ms = row.maybe_int64("pay_until_ms");
-  order.clock = row.bytes("clock");
-  order.customer_id = row.text("customer_id");
-  order.fulfilment = row.text("fulfilment");
-  return order;
-}
-
-inline std::vector<Line> read_lines(const postgres::Result& rows) {
-  std::vector<Line> lines;
-  for (const postgres::Row& row : rows) lines.push_back(line_of(row));
+inline std::vector<std::string> read_address_lines(const postgres::Row& row,
+                                                   std::string_view column, size_t size) {
+  std::vector<std::string> lines = row.texts(column);
+  if (lines.size() != size) row.reject(column, "has the wrong number of elements");
+  lines.resize(size);
   return lines;
+}
+
+inline void decode_column(const postgres::Row& row, std::string_view column, Address& address) {
+  const std::vector<std::string> lines = read_address_lines(row, column, 6);
+  address = {lines[0], lines[1], lines[2], lines[3], lines[4], lines[5]};
+}
+
+inline void decode_column(const postgres::Row& row, std::string_view column,
+                          ShippingAddress& shipping) {
+  const std::vector<std::string> lines = read_address_lines(row, column, 7);
+  shipping = {lines[6], {lines[0], lines[1], lines[2], lines[3], lines[4], lines[5]}};
+}
+
+// Returns shipping_address, or else customer_name with billing_address.
+inline ShippingAddress destination_of(const postgres::Row& row) {
+  ShippingAddress destination{.name = row.text("customer_name")};
+  if (row.is_null("shipping_address")) {
+    decode_column(row, "billing_address", destination.address);
+  } else {
+    decode_column(row, "shipping_address", destination);
+  }
+  return destination;
 }
 
 }  // namespace bookstore::orders

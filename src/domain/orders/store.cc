@@ -4,10 +4,13 @@
 #include "base/crash_point.h"
 #include "base/status.h"
 #include "json/json.h"
-#include "orders/lease.h"
 #include "orders/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(LeasedOrder, (), (order_id, attempt, database_ms, total, customer, terms))
+
 namespace {
 
 using postgres::Bytes;
@@ -15,12 +18,13 @@ using postgres::Param;
 using postgres::Row;
 using postgres::Statement;
 
-constexpr Statement kRetake{
-    "UPDATE orders.orders SET attempt = attempt + 1, lease_until = now() + $3::bigint * interval "
-    "'1 millisecond' "
-    "WHERE order_id = $1 AND state = 'received' AND attempt = $2 AND " LEASE_IS_OVER("lease_until")
-    "RETURNING attempt, currency, total_minor, (extract(epoch FROM now()) * 1000)::bigint AS "
-    "database_ms, " PRICE_TERMS ", " ORDER_CUSTOMER};
+constexpr Statement kRetake{R"(
+  UPDATE orders.orders
+  SET attempt = attempt + 1, lease_until = now() + $3::bigint * interval '1 millisecond'
+  WHERE order_id = $1 AND state = 'received' AND attempt = $2 AND orders.lease_is_over(lease_until)
+  RETURNING order_id, attempt, currency, total_minor, now() AS database_ms, customer_id, created_at,
+    tax_included, tax_country, delivery_days_min, delivery_days_max,
+    coalesce(voucher_code, '') AS voucher_code)"};
 
 // --- Outcomes ------------------------------------------------------------------------------------
 
@@ -34,19 +38,27 @@ constexpr Statement kAccept{
 
 constexpr Statement kLockOrder{"SELECT FROM orders.orders WHERE order_id = $1 FOR KEY SHARE"};
 
-constexpr Statement kRead{
-    "SELECT " ORDER_COLUMNS
-    ", response_status, response_body FROM orders.orders WHERE order_id = $1"};
+constexpr postgres::JoinedStatement kRead{"SELECT ", kOrderColumns,
+                                          ", response_body FROM orders.orders WHERE order_id = $1"};
 
 // Returns an empty list if the checkout has no response yet, was rejected or is anonymised.
-std::string suggestions_json_in(const StoredResponse& response) {
-  const auto body = json::parse(response.body, {.max_bytes = response.body.size()});
+std::string suggestions_json_in(const std::string& response_body) {
+  const auto body = json::parse(response_body, {.max_bytes = response_body.size()});
   const json::Value* suggestions =
       body.ok() && body->is_object() ? body->get_object().if_contains("suggestions") : nullptr;
   return suggestions != nullptr ? json::write(*suggestions) : "[]";
 }
 
 }  // namespace
+
+absl::Status check_replayable(const base::OrderId& order_id, const StoredResponse& response) {
+  if (response.status != 202 && (response.status < 400 || response.status > 599))
+    return postgres::damaged_row_error(order_id.value, "response_status", "has an invalid value");
+  if (!response.body.ends_with('}') ||
+      !json::parse(response.body, {.max_bytes = response.body.size()}).ok())
+    return postgres::damaged_row_error(order_id.value, "response_body", "is not a JSON object");
+  return absl::OkStatus();
+}
 
 Store::Store(postgres::Pool& pool)
     : pool_(pool),
@@ -68,15 +80,10 @@ absl::StatusOr<std::optional<LeasedOrder>> Store::retake(const base::OrderId& or
   BOOKSTORE_CRASH_BEFORE(kRetake);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   BOOKSTORE_CRASH_AFTER(kRetake);
-  if (results[0].empty()) return std::optional<LeasedOrder>();
-  const Row row = results[0][0];
-  return LeasedOrder{order_id,
-                     static_cast<int32_t>(row.int64("attempt")),
-                     row.int64("database_ms"),
-                     read_lines(results[1]),
-                     {row.text("currency"), row.int64("total_minor")},
-                     customer_of(row),
-                     terms_of(row)};
+  BOOKSTORE_ASSIGN_OR_RETURN(auto order, postgres::maybe_one<LeasedOrder>(results[0]));
+  if (!order) return order;
+  BOOKSTORE_ASSIGN_OR_RETURN(order->lines, postgres::all<Line>(results[1]));
+  return order;
 }
 
 absl::StatusOr<bool> Store::accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
@@ -100,9 +107,12 @@ absl::StatusOr<Order> Store::read(const base::OrderId& order_id, base::Deadline 
   batch.add(kOrderLines, {order_id.value});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (results[0].empty()) return absl::NotFoundError("no such order");
-  Order order = order_of(results[0][0]);
-  order.lines = read_lines(results[1]);
-  order.suggestions_json = suggestions_json_in(response_of(results[0][0]));
+  Order order;
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(results[0], [&](const Row& row) {
+    order = postgres::as<Order>(row);
+    order.suggestions_json = suggestions_json_in(row.maybe_text("response_body").value_or(""));
+  }));
+  BOOKSTORE_ASSIGN_OR_RETURN(order.lines, postgres::all<Line>(results[1]));
   return order;
 }
 

@@ -41,6 +41,9 @@ struct StoredResponse {
   std::string body;
 };
 
+// Returns DataLoss unless `response`, which belongs to that order, can be sent again.
+absl::Status check_replayable(const base::OrderId& order_id, const StoredResponse& response);
+
 // The customer id and issue time that go into the shopper's bearer token for an order.
 struct OrderCustomer {
   std::string id;  // "cus_…". Empty if the order is anonymised.
@@ -211,6 +214,9 @@ struct ProjectionReport {
 // State changes are compare-and-set operations. If such a method returns false or nullopt, the
 // order changed concurrently; the caller should read it again and respond as it would to a retry. A
 // write that fails with UNAVAILABLE or DEADLINE_EXCEEDED may still have committed.
+//
+// A method returns DATA_LOSS if its order's row is damaged. One that selects orders for a worker
+// leaves such an order out.
 class Store {
  public:
   // Maximum number of transitions per call of project().
@@ -222,8 +228,8 @@ class Store {
   // Adds a key lookup to `batch` and returns the index of its result. read_keys() converts that
   // result to one entry per query, in order, which is empty for an unused key.
   static size_t add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries);
-  static std::vector<std::optional<KeyRecord>> read_keys(const postgres::Result& rows,
-                                                         size_t queries);
+  static absl::StatusOr<std::vector<std::optional<KeyRecord>>> read_keys(
+      const postgres::Result& rows, size_t queries);
   // Looks up one key and changes nothing. Returns nullopt if the key is unused.
   absl::StatusOr<std::optional<KeyRecord>> find_key(const KeyQuery& query, base::Deadline deadline);
   // Inserts the order as `received`, attempt 1, and claims its key or takes it over from

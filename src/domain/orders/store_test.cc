@@ -79,7 +79,7 @@ TEST_F(OrdersStore, OneOfConcurrentClaimsWithSameKeyWins) {
   EXPECT_EQ(lost, kRequests - 1);
   const auto rows =
       database().pool().query({"SELECT count(*) AS n FROM orders.orders"}, {}, deadline());
-  EXPECT_EQ((*rows)[0].int64("n"), 1) << "a lost claim left an order behind";
+  EXPECT_EQ(rows->row_or_die().int64("n"), 1) << "a lost claim left an order behind";
 }
 
 TEST_F(OrdersStore, DetectsKeyReuseWithDifferentRequest) {
@@ -152,8 +152,8 @@ TEST_F(OrdersStore, CompletionRewritesNeitherResponseNorSubmit) {
                   "FROM orders.orders o JOIN pg_class c ON c.oid = o.tableoid"},
                  {}, deadline())
           .value();
-  EXPECT_TRUE(rows[0].is_null("submit_bytes"));
-  EXPECT_GT(rows[0].int64("toast_bytes"), 0);
+  EXPECT_TRUE(rows.row_or_die().is_null("submit_bytes"));
+  EXPECT_GT(rows.row_or_die().int64("toast_bytes"), 0);
 }
 
 TEST_F(OrdersStore, KeyOfRejectedOrderIsTransferredWithRejectionCount) {

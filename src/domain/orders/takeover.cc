@@ -1,33 +1,37 @@
 #include "base/crash_point.h"
 #include "base/status.h"
-#include "orders/lease.h"
 #include "orders/rows.h"
 #include "orders/store.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(TakenOverOrder, (),
+                      (order_id, attempt, submit_bytes, accept_before_ms, clock))
+
 namespace {
 
-using postgres::Row;
 using postgres::Statement;
 
-// Used once for each end of the lease index. A single query with OR would scan the whole index.
-#define OLDEST_SUBMITTING(lease)                                                   \
-  "ARRAY(SELECT order_id FROM orders.orders WHERE state = 'submitting' AND " lease \
-  " ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED)"
-
-// Every accept_before is stored before a Submit carries it (docs/adr/0006).
-constexpr Statement kTakeOverExpired{
-    "UPDATE orders.orders SET attempt = attempt + 1, "
-    "lease_until = now() + $2::bigint * interval '1 millisecond', "
-    "accept_before = to_timestamp($3::bigint / 1000.0) "
-    "WHERE order_id = ANY((" OLDEST_SUBMITTING("lease_until <= now()") " || " OLDEST_SUBMITTING(
-        LEASE_IS_STRANDED("lease_until")) ")[1:$1::bigint]) " "RETURNING order_id, attempt, submit_bytes, clock"};
+// Every accept_before is stored before a Submit carries it (docs/adr/0006). Each end of the lease
+// index has its own subquery, because a single one with OR would scan the whole index.
+constexpr Statement kTakeOverExpired{R"(
+  UPDATE orders.orders
+  SET attempt = attempt + 1, lease_until = now() + $2::bigint * interval '1 millisecond',
+    accept_before = to_timestamp($3::bigint / 1000.0)
+  WHERE order_id = ANY((
+    ARRAY(SELECT order_id FROM orders.orders WHERE state = 'submitting' AND lease_until <= now()
+          ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED) ||
+    ARRAY(SELECT order_id FROM orders.orders
+          WHERE state = 'submitting' AND orders.lease_is_stranded(lease_until)
+          ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED))[1:$1::bigint])
+  RETURNING order_id, attempt, submit_bytes, accept_before, clock)"};
 
 // Leases left in the future by a backward clock jump are reset to expire now, which starts their
 // ten minutes.
 constexpr Statement kRejectAbandoned{
     "WITH stranded AS (UPDATE orders.orders SET lease_until = now() "
-    " WHERE state = 'received' AND " LEASE_IS_STRANDED("lease_until") "), "
+    " WHERE state = 'received' AND orders.lease_is_stranded(lease_until)), "
     "abandoned AS (SELECT order_id FROM orders.orders WHERE state = 'received' "
     " AND lease_until <= now() - interval '10 minutes' "
     " ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED), "
@@ -50,15 +54,7 @@ absl::StatusOr<std::vector<TakenOverOrder>> Store::take_over_expired(size_t limi
       const auto rows,
       pool_.query(kTakeOverExpired, {limit, lease_ms, accept_before_ms}, deadline));
   if (!rows.empty()) BOOKSTORE_CRASH_AFTER(kTakeOver);
-  std::vector<TakenOverOrder> taken;
-  for (const Row& row : rows) {
-    taken.push_back({{row.text("order_id")},
-                     static_cast<int32_t>(row.int64("attempt")),
-                     row.bytes("submit_bytes"),
-                     accept_before_ms,
-                     row.bytes("clock")});
-  }
-  return taken;
+  return postgres::undamaged<TakenOverOrder>(rows);
 }
 
 absl::StatusOr<int64_t> Store::reject_abandoned(size_t limit, base::Deadline deadline) {

@@ -7,8 +7,12 @@
 #include "base/crash_point.h"
 #include "base/status.h"
 #include "outbox/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::outbox {
+
+BOOST_DESCRIBE_STRUCT(Cursor, (), (position, change_id))
+
 namespace {
 
 constexpr std::string_view kChangeIdPrefix = "chg_";
@@ -53,9 +57,11 @@ constexpr postgres::Statement kNewestChange{
     "SELECT position, change_id FROM orders.change WHERE position IS NOT NULL "
     "ORDER BY position DESC LIMIT 1"};
 
-Cursor cursor_of(const postgres::Row& row) {
-  return {row.int64("position"), row.text("change_id")};
-}
+struct FeedEntry {
+  Cursor cursor;
+  std::string body;
+};
+BOOST_DESCRIBE_STRUCT(FeedEntry, (), (cursor, body))
 
 }  // namespace
 
@@ -68,7 +74,7 @@ absl::StatusOr<size_t> dispatch_changes(postgres::Pool& pool, bool sends_mail,
   BOOKSTORE_CRASH_BEFORE(kDispatch);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   BOOKSTORE_CRASH_AFTER(kDispatch);
-  return static_cast<size_t>(results.back()[0].int64("changes"));
+  return postgres::one<size_t>(results.back());
 }
 
 std::string to_text(const Cursor& cursor) {
@@ -94,26 +100,26 @@ absl::StatusOr<std::optional<FeedPage>> read_changes(postgres::Pool& pool,
                                                      size_t limit, base::Deadline deadline) {
   FeedPage page{.changes = {}, .cursor = after.value_or(Cursor())};
   // Also reads the cursor's own change, and one more than the page holds.
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kChangesFrom, {page.cursor.position, limit + 2}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows, postgres::all<FeedEntry>(
+                           pool.query(kChangesFrom, {page.cursor.position, limit + 2}, deadline)));
   size_t next = 0;
   if (page.cursor.position > 0) {
-    if (rows.empty() || to_text(cursor_of(rows[next++])) != to_text(page.cursor))
-      return std::nullopt;
-  } else if (after && !rows.empty() && rows[0].int64("position") != 1) {
+    if (rows.empty() || to_text(rows[next++].cursor) != to_text(page.cursor)) return std::nullopt;
+  } else if (after && !rows.empty() && rows[0].cursor.position != 1) {
     return std::nullopt;
   }
-  for (; next < rows.rows() && page.changes.size() < limit; ++next) {
-    page.changes.push_back(rows[next].text("body"));
-    page.cursor = cursor_of(rows[next]);
+  for (; next < rows.size() && page.changes.size() < limit; ++next) {
+    page.changes.push_back(rows[next].body);
+    page.cursor = rows[next].cursor;
   }
-  page.has_more = next < rows.rows();
+  page.has_more = next < rows.size();
   return page;
 }
 
 absl::StatusOr<Cursor> latest_cursor(postgres::Pool& pool, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kNewestChange, {}, deadline));
-  return rows.empty() ? Cursor() : cursor_of(rows[0]);
+  return rows.empty() ? Cursor() : postgres::one<Cursor>(rows);
 }
 
 }  // namespace bookstore::outbox

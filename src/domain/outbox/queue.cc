@@ -1,40 +1,52 @@
 #include "outbox/queue.h"
 
+#include <algorithm>
+
 #include "base/crash_point.h"
 #include "base/status.h"
 #include "outbox/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::outbox {
+
+BOOST_DESCRIBE_STRUCT(Backlog, (), (destination, due_in_ms, oldest_ms))
+BOOST_DESCRIBE_STRUCT(LeasedBatch, (), (destination, lease))
+
 namespace {
 
 // After this many consecutive failures, messages expire without an attempt of their own. A single
 // failure must not expire a backlog that is old only because the shop was stopped.
 constexpr int64_t kOutageFailures = 8;
 
-#define PENDING_OF(destination) \
-  " FROM orders.message m WHERE m.status = 'pending' AND m.destination_id = " destination
-// least(attempts, 1) is the second column of the index message_due.
-#define FIRST_DUE(attempted) \
-  "(SELECT min(due_at)" PENDING_OF("d.destination_id") " AND least(attempts, 1) = " attempted ")"
-
 constexpr postgres::Statement kUndispatchedAge{
     "SELECT (extract(epoch FROM now() - created_at) * 1000)::bigint AS age_ms FROM orders.change "
     "WHERE position IS NULL ORDER BY sequence LIMIT 1"};
-constexpr postgres::Statement kBacklogs{
-    "SELECT " OUTBOX_DESTINATION_COLUMNS ", CASE WHEN due_at IS NOT NULL THEN "
-    OUTBOX_MS("greatest(due_at, lease_until, paused_until, now()) - now()") " END AS due_in_ms, "
-    OUTBOX_MS("now() - queued_at") " AS oldest_ms FROM orders.destination d, LATERAL ("
-    " SELECT least(" FIRST_DUE("0") ", " FIRST_DUE("1") ") AS due_at, "
-    " (SELECT min(queued_at)" PENDING_OF("d.destination_id") ") AS queued_at OFFSET 0) first"};
+// least(attempts, 1) is the second column of the index message_due.
+constexpr postgres::JoinedStatement kBacklogs{"SELECT ", kDestinationColumns, R"(,
+    CASE WHEN due_at IS NOT NULL THEN (extract(epoch FROM
+      greatest(due_at, lease_until, paused_until, now()) - now()) * 1000)::bigint END AS due_in_ms,
+    (extract(epoch FROM now() - queued_at) * 1000)::bigint AS oldest_ms
+  FROM orders.destination d, LATERAL (
+    WITH pending AS NOT MATERIALIZED (
+      SELECT * FROM orders.message WHERE status = 'pending' AND destination_id = d.destination_id)
+    SELECT least((SELECT min(due_at) FROM pending WHERE least(attempts, 1) = 0),
+                 (SELECT min(due_at) FROM pending WHERE least(attempts, 1) = 1)) AS due_at,
+      (SELECT min(queued_at) FROM pending) AS queued_at OFFSET 0) first)"};
 
-constexpr postgres::Statement kLeaseDestination{
-    "UPDATE orders.destination d SET leases = leases + 1, "
-    "lease_until = now() + $2::bigint * interval '1 millisecond' "
-    "WHERE destination_id = $1 AND greatest(lease_until, paused_until) <= now() "
-    "AND least(" FIRST_DUE("0") ", " FIRST_DUE("1") ") <= now() "
-    "RETURNING leases, " OUTBOX_DESTINATION_COLUMNS};
-constexpr postgres::Statement kDueMessages{
-    "SELECT " OUTBOX_MESSAGE_COLUMNS
+constexpr postgres::JoinedStatement kLeaseDestination{
+    R"(
+  WITH pending AS NOT MATERIALIZED (
+    SELECT * FROM orders.message WHERE status = 'pending' AND destination_id = $1)
+  UPDATE orders.destination d
+  SET leases = leases + 1, lease_until = now() + $2::bigint * interval '1 millisecond'
+  WHERE destination_id = $1 AND greatest(lease_until, paused_until) <= now()
+    AND least((SELECT min(due_at) FROM pending WHERE least(attempts, 1) = 0),
+              (SELECT min(due_at) FROM pending WHERE least(attempts, 1) = 1)) <= now()
+  RETURNING leases AS lease, )",
+    kDestinationColumns,
+};
+constexpr postgres::JoinedStatement kDueMessages{
+    "SELECT ", kMessageColumns,
     "FROM orders.message m WHERE status = 'pending' "
     "AND destination_id = $1 AND due_at <= now() "
     "ORDER BY least(attempts, 1), due_at, message_id LIMIT $2"};
@@ -54,16 +66,13 @@ constexpr postgres::Statement kStoreAttempts{
 constexpr postgres::Statement kDropMessage{"DELETE FROM orders.message WHERE message_id = $1"};
 constexpr postgres::Statement kExpireMessages{
     "UPDATE orders.message SET status = 'failed', last_error = $3 WHERE message_id = ANY(ARRAY("
-    " SELECT message_id" PENDING_OF("$1")
+    " SELECT message_id FROM orders.message WHERE status = 'pending' AND destination_id = $1"
     " AND queued_at < now() - $2::bigint * interval '1 millisecond' "
     " ORDER BY queued_at LIMIT 2000 FOR UPDATE SKIP LOCKED)) RETURNING status"};
 constexpr postgres::Statement kReleaseDestination{
     "UPDATE orders.destination SET lease_until = '-infinity', failures = $3, last_error = $4, "
     "paused_until = now() + $5::bigint * interval '1 millisecond' "
     "WHERE destination_id = $1 AND leases = $2"};
-
-#undef FIRST_DUE
-#undef PENDING_OF
 
 // Adds the statements that store the attempts, and returns the index of the one that returns the
 // new statuses.
@@ -95,11 +104,8 @@ absl::StatusOr<QueueState> read_queue_state(postgres::Pool& pool, base::Deadline
   statements.add(kBacklogs, {});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, statements.run(deadline));
   QueueState state;
-  if (!results[0].empty()) state.undispatched_ms = results[0][0].int64("age_ms");
-  for (const postgres::Row& row : results[1]) {
-    state.backlogs.push_back(
-        {destination_of(row), row.maybe_int64("due_in_ms"), row.maybe_int64("oldest_ms")});
-  }
+  BOOKSTORE_ASSIGN_OR_RETURN(state.undispatched_ms, postgres::maybe_one<int64_t>(results[0]));
+  state.backlogs = postgres::undamaged<Backlog>(results[1]);
   return state;
 }
 
@@ -115,8 +121,11 @@ absl::StatusOr<std::optional<LeasedBatch>> lease_batch(postgres::Pool& pool, int
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, statements.run(deadline));
   if (results[1].empty()) return std::nullopt;
   BOOKSTORE_CRASH_AFTER(kMessageLease);
-  LeasedBatch batch{destination_of(results[1][0]), results[1][0].int64("leases"), {}};
-  for (const postgres::Row& row : results[2]) batch.messages.push_back(message_of(row));
+  BOOKSTORE_ASSIGN_OR_RETURN(LeasedBatch batch, postgres::one<LeasedBatch>(results[1]));
+  // Only the times of a message can be damaged. If it were left out, it would stay due for ever.
+  postgres::read_each(results[2], [&](const postgres::Row& row) {
+    batch.messages.push_back(postgres::as<Message>(row));
+  }).IgnoreError();
   return batch;
 }
 
@@ -154,7 +163,8 @@ absl::StatusOr<size_t> finish_batch(postgres::Pool& pool, const LeasedBatch& bat
   BOOKSTORE_CRASH_AFTER(kMessageResult);
   size_t failed = 0;
   for (const size_t update : updates) {
-    for (const postgres::Row& row : results[update]) failed += row.raw("status") == "failed";
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto statuses, postgres::all<std::string>(results[update]));
+    failed += static_cast<size_t>(std::ranges::count(statuses, "failed"));
   }
   return failed;
 }

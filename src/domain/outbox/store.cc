@@ -3,6 +3,7 @@
 #include "base/status.h"
 #include "outbox/order_link.h"
 #include "outbox/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::outbox {
 namespace {
@@ -11,35 +12,34 @@ using postgres::Statement;
 
 // Reads one index range for each combination of status and channel. With equalities in the
 // subquery, the planner would filter a scan of the primary key instead.
-constexpr Statement kListMessages{
-    "SELECT " OUTBOX_MESSAGE_COLUMNS
+constexpr postgres::JoinedStatement kListMessages{
+    "SELECT ", kMessageColumns,
     "FROM unnest($1::text[]) wanted_status, unnest($2::bigint[]) wanted_channel, LATERAL ("
     " SELECT * FROM orders.message "
     " WHERE (status, least(destination_id, 1), message_id) < (wanted_status, wanted_channel, $3) "
     " ORDER BY status DESC, least(destination_id, 1) DESC, message_id DESC LIMIT $4) m "
     "WHERE status = wanted_status AND least(destination_id, 1) = wanted_channel "
     "ORDER BY message_id DESC LIMIT $4"};
-constexpr Statement kListMessagesOfOrder{
-    "SELECT " OUTBOX_MESSAGE_COLUMNS
+constexpr postgres::JoinedStatement kListMessagesOfOrder{
+    "SELECT ", kMessageColumns,
     "FROM (SELECT * FROM orders.message WHERE order_id = $5 OFFSET 0) m "
     "WHERE status = ANY($1::text[]) AND least(destination_id, 1) = ANY($2::bigint[]) "
     "AND message_id < $3 ORDER BY message_id DESC LIMIT $4"};
-constexpr Statement kReadMessage{"SELECT " OUTBOX_MESSAGE_COLUMNS
-                                 "FROM orders.message m WHERE message_id = $1"};
+constexpr postgres::JoinedStatement kReadMessage{"SELECT ", kMessageColumns,
+                                                 "FROM orders.message m WHERE message_id = $1"};
 
-#define RETRY_MESSAGES(condition)                                               \
-  "WITH retried AS (UPDATE orders.message "                                     \
-  " SET status = 'pending', queued_at = now(), due_at = now() WHERE " condition \
-  " AND destination_id IN (SELECT destination_id FROM orders.destination) "     \
-  " RETURNING destination_id), "                                                \
-  "resumed AS (UPDATE orders.destination SET paused_until = '-infinity' "       \
-  " WHERE destination_id IN (SELECT destination_id FROM retried)) "             \
-  "SELECT count(*) AS messages FROM retried"
-constexpr Statement kRetryMessage{RETRY_MESSAGES("message_id = $1")};
-constexpr Statement kRetryFailedMessages{RETRY_MESSAGES(
-    "message_id = ANY(ARRAY(SELECT message_id FROM orders.message WHERE status = 'failed' "
-    "LIMIT $1))")};
-#undef RETRY_MESSAGES
+// Retries the message $1, which may be NULL, and up to $2 failed messages.
+constexpr Statement kRetryMessages{R"(
+  WITH retried AS (
+    UPDATE orders.message SET status = 'pending', queued_at = now(), due_at = now()
+    WHERE message_id = ANY($1::bigint || ARRAY(
+        SELECT message_id FROM orders.message WHERE status = 'failed' LIMIT $2))
+      AND destination_id IN (SELECT destination_id FROM orders.destination)
+    RETURNING destination_id),
+  resumed AS (
+    UPDATE orders.destination SET paused_until = '-infinity'
+    WHERE destination_id IN (SELECT destination_id FROM retried))
+  SELECT count(*) AS messages FROM retried)"};
 
 // The reference is the number of the five-minute period.
 constexpr Statement kQueueOrderLink{
@@ -50,14 +50,15 @@ constexpr Statement kQueueOrderLink{
     " ON CONFLICT DO NOTHING RETURNING 1) "
     "SELECT pg_notify('outbox', '') FROM queued"};
 
-constexpr Statement kListEndpoints{
-    "SELECT " OUTBOX_DESTINATION_COLUMNS
+constexpr postgres::JoinedStatement kListEndpoints{
+    "SELECT ", kDestinationColumns,
     "FROM orders.destination d WHERE destination_id <> 0 ORDER BY destination_id"};
-constexpr Statement kCreateEndpoint{
+constexpr postgres::JoinedStatement kCreateEndpoint{
     "INSERT INTO orders.destination AS d (url, types, key_version, sealed_secret) "
     "SELECT $1, $2::text[], $3::bigint, $4::bytea "
     "WHERE (SELECT count(*) FROM orders.destination WHERE destination_id <> 0) < $5 "
-    "ON CONFLICT (url) DO NOTHING RETURNING " OUTBOX_DESTINATION_COLUMNS};
+    "ON CONFLICT (url) DO NOTHING RETURNING ",
+    kDestinationColumns};
 // The subquery makes the statement lock the messages first, as a worker does.
 constexpr Statement kDeleteEndpoint{
     "WITH messages AS (DELETE FROM orders.message WHERE status IN ('pending', 'failed') "
@@ -90,30 +91,26 @@ absl::StatusOr<std::vector<Message>> list_messages(postgres::Pool& pool, const M
   std::vector<int64_t> channels = {0, 1};
   if (!query.channel.empty()) channels = {query.channel == kChannels[0] ? 0 : 1};
   std::vector<postgres::Param> params = {statuses, channels, query.before_id, query.limit};
-  if (!query.order_id.empty()) params.emplace_back(query.order_id);
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows, pool.query(query.order_id.empty() ? kListMessages : kListMessagesOfOrder,
-                                  std::move(params), deadline));
-  std::vector<Message> messages;
-  for (const postgres::Row& row : rows) messages.push_back(message_of(row));
-  return messages;
+  if (query.order_id.empty())
+    return postgres::all<Message>(pool.query(kListMessages, std::move(params), deadline));
+  params.emplace_back(query.order_id);
+  return postgres::all<Message>(pool.query(kListMessagesOfOrder, std::move(params), deadline));
 }
 
 absl::StatusOr<std::optional<Message>> read_message(postgres::Pool& pool, int64_t id,
                                                     base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kReadMessage, {id}, deadline));
-  return rows.empty() ? std::nullopt : std::optional(message_of(rows[0]));
+  return postgres::maybe_one<Message>(pool.query(kReadMessage, {id}, deadline));
 }
 
 absl::StatusOr<bool> retry_message(postgres::Pool& pool, int64_t id, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, run_locked(pool, kRetryMessage, {id}, deadline));
-  return rows[0].int64("messages") == 1;
+  BOOKSTORE_ASSIGN_OR_RETURN(const size_t retried, postgres::one<size_t>(run_locked(
+                                                       pool, kRetryMessages, {id, 0}, deadline)));
+  return retried == 1;
 }
 
 absl::StatusOr<size_t> retry_failed_messages(postgres::Pool& pool, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows, run_locked(pool, kRetryFailedMessages, {kRetryBatchMessages}, deadline));
-  return static_cast<size_t>(rows[0].int64("messages"));
+  return postgres::one<size_t>(
+      run_locked(pool, kRetryMessages, {std::nullopt, kRetryBatchMessages}, deadline));
 }
 
 absl::Status queue_order_link(postgres::Pool& pool, const base::OrderId& order_id,
@@ -123,10 +120,7 @@ absl::Status queue_order_link(postgres::Pool& pool, const base::OrderId& order_i
 
 absl::StatusOr<std::vector<Destination>> list_endpoints(postgres::Pool& pool,
                                                         base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kListEndpoints, {}, deadline));
-  std::vector<Destination> endpoints;
-  for (const postgres::Row& row : rows) endpoints.push_back(destination_of(row));
-  return endpoints;
+  return postgres::all<Destination>(pool.query(kListEndpoints, {}, deadline));
 }
 
 absl::StatusOr<std::optional<Destination>> create_endpoint(postgres::Pool& pool,
@@ -134,12 +128,9 @@ absl::StatusOr<std::optional<Destination>> create_endpoint(postgres::Pool& pool,
                                                            const std::vector<std::string>& types,
                                                            const SealedSecret& secret,
                                                            base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows,
-      run_locked(pool, kCreateEndpoint,
-                 {url, types, secret.key_version, postgres::Bytes{secret.bytes}, kEndpointsMax},
-                 deadline));
-  return rows.empty() ? std::nullopt : std::optional(destination_of(rows[0]));
+  return postgres::maybe_one<Destination>(run_locked(
+      pool, kCreateEndpoint,
+      {url, types, secret.key_version, postgres::Bytes{secret.bytes}, kEndpointsMax}, deadline));
 }
 
 absl::StatusOr<bool> delete_endpoint(postgres::Pool& pool, int64_t id, base::Deadline deadline) {

@@ -27,7 +27,7 @@ enum class ResultCode {
   kAborted,
   kStaleFence,         // Outdated fencing token or foreign cluster; the call had no effect.
   kProtocolViolation,  // The request cannot be carried out in the order's state.
-  kPending             // The payment provider has not responded yet; retry the call.
+  kPending             // The provider has not responded, or a row is damaged; retry the call.
 };
 inline constexpr std::array kResultCodes = {ResultCode::kPrepared,   ResultCode::kVotedNo,
                                             ResultCode::kCommitted,  ResultCode::kAborted,

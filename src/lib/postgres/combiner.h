@@ -148,7 +148,9 @@ class Combiner {
     BOOKSTORE_CHECK(!replies.ok() || replies->size() == requests.size());
     lock.lock();
     wake_next_leader();
-    const bool rerun_separately = batch.size() > 1 && was_rolled_back(replies.status());
+    // A damaged row must fail only its own request. `run_` reads stored rows before it commits.
+    const bool rerun_separately = batch.size() > 1 && (was_rolled_back(replies.status()) ||
+                                                       absl::IsDataLoss(replies.status()));
     for (size_t i = 0; i < batch.size(); ++i) {
       if (replies.ok()) batch[i]->reply = static_cast<Reply>(std::move((*replies)[i]));
       if (!replies.ok()) batch[i]->reply = replies.status();

@@ -99,6 +99,14 @@ TEST_F(CombinerTest, RejectedRequestDoesNotFailOthers) {
   EXPECT_EQ(*calls[3].get(), 6);
 }
 
+TEST_F(CombinerTest, DamagedRowFailsOnlyItsRequest) {
+  failing_number_ = 2;
+  failure_ = damaged_row_error("2", "size", "is NULL");
+  auto calls = queue_behind_first_call({1, 2});
+  EXPECT_EQ(*calls[1].get(), 2);
+  EXPECT_EQ(calls[2].get().status(), failure_);
+}
+
 TEST_F(CombinerTest, BatchWithUnknownOutcomeIsNotRerun) {
   failing_number_ = 2;
   failure_ = absl::UnavailableError("connection lost");

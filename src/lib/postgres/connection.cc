@@ -125,8 +125,9 @@ absl::Status Connection::start_session(base::Deadline deadline) {
           "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET jit = off; "
           "SET tcp_keepalives_idle = 60; SET tcp_keepalives_interval = 10; "
           "SET tcp_keepalives_count = 3; SET statement_timeout = ",
-          kServerTimeoutMs, "; SET idle_in_transaction_session_timeout = ",
-          kIdleTransactionTimeoutMs, "; SET bytea_output = 'hex'; SET timezone = 'UTC'"),
+          kServerTimeoutMs,
+          "; SET idle_in_transaction_session_timeout = ", kIdleTransactionTimeoutMs,
+          "; SET bytea_output = 'hex'; SET timezone = 'UTC'; SET datestyle = 'ISO'"),
       deadline);
 }
 

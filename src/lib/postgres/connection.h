@@ -32,6 +32,22 @@ struct Statement {
   std::string_view sql;
 };
 
+// A statement that shares a part, usually a long column list, with other statements:
+//   constexpr JoinedStatement kRead{"SELECT ", kColumns, " FROM sample WHERE id = $1"};
+template <size_t... kSizes>
+class JoinedStatement : public Statement {
+ public:
+  constexpr explicit JoinedStatement(const char (&... parts)[kSizes]) {
+    size_t size = 0;
+    ((size += std::string_view(parts).copy(text_ + size, kSizes)), ...);
+    sql = {text_, size};
+  }
+  JoinedStatement(const JoinedStatement&) = delete;
+
+ private:
+  char text_[(kSizes + ...)] = {};
+};
+
 inline constexpr size_t kStatementsMax = 512;
 // Maximum number of statements in one Batch. Batch::add() CHECK-fails beyond it.
 inline constexpr size_t kBatchMax = 4096;

@@ -1,8 +1,11 @@
 #include "postgres/error.h"
 
+#include <atomic>
+
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "telemetry/throttle.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -34,6 +37,8 @@ std::string payload(const absl::Status& status, const char* url) {
   return value.has_value() ? std::string(*value) : "";
 }
 
+std::atomic<uint64_t> damaged_reads = 0;
+
 }  // namespace
 
 absl::Status make_status(std::string_view sqlstate, std::string_view primary_message,
@@ -57,6 +62,22 @@ absl::Status make_status(std::string_view sqlstate, std::string_view primary_mes
 absl::Status not_replicated() {
   return absl::DeadlineExceededError(
       "database: no synchronous standby confirmed the commit in time");
+}
+
+absl::Status damaged_row_error(std::string_view id, std::string_view column,
+                               std::string_view problem) {
+  constexpr int kLinesPerMinute = 10;  // More than one, because each line names a row.
+  const std::string reason =
+      absl::StrCat("damaged row", id.empty() ? "" : " ", base::absl_view(id), ": ",
+                   base::absl_view(column), " ", base::absl_view(problem));
+  ++damaged_reads;
+  telemetry::Throttle("row_damaged", column, 60'000, kLinesPerMinute)
+      .log(telemetry::Level::kError, {{"reason", reason}});
+  return absl::DataLossError(reason);
+}
+
+uint64_t damaged_row_reads() {
+  return damaged_reads;
 }
 
 std::string sqlstate(const absl::Status& status) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,13 @@ absl::Status make_status(std::string_view sqlstate, std::string_view primary_mes
 // Returns DEADLINE_EXCEEDED for a commit that the synchronous standby did not confirm in time. The
 // commit exists on the primary but may be lost in a failover.
 absl::Status not_replicated();
+
+// Logs and counts a stored value that cannot be used, and returns DATA_LOSS with the message
+// "damaged row ID: COLUMN PROBLEM". `id` may be empty. Thread-safe.
+absl::Status damaged_row_error(std::string_view id, std::string_view column,
+                               std::string_view problem);
+// Returns the number of calls of damaged_row_error() in this process.
+uint64_t damaged_row_reads();
 
 // Returns the five-character SQLSTATE, or empty if the error did not come from the server.
 std::string sqlstate(const absl::Status& status);

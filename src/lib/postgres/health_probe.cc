@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "postgres/connect.h"
+#include "postgres/decode.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -66,14 +67,12 @@ base::HealthIssue read_standbys(const Row& row) {
 }  // namespace
 
 absl::StatusOr<base::HealthIssue> check_standby(Connection& connection, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
-  return read_standbys(rows[0]);
+  return one<base::HealthIssue>(connection.query(kStandbys, {}, deadline), read_standbys);
 }
 
 absl::StatusOr<base::HealthIssue> check_commits_blocked(Connection& connection,
                                                         base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
-  return read_waiting(rows[0]);
+  return one<base::HealthIssue>(connection.query(kStandbys, {}, deadline), read_waiting);
 }
 
 HealthProbe::HealthProbe(Pool& pool, base::DurationMs interval_ms, base::DurationMs timeout_ms)
@@ -109,9 +108,10 @@ absl::StatusOr<base::HealthIssue> HealthProbe::check() {
 // A standby host that loses power does not close its connection. The primary lists it as streaming
 // for a minute (wal_sender_timeout), during which all commits block.
 absl::StatusOr<base::HealthIssue> HealthProbe::check_standby_progress(base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, (*lease_)->query(kStandbyBehind, {}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto behind, maybe_one<std::string>((*lease_)->query(kStandbyBehind, {}, deadline)));
   const base::SteadyMs now_ms = pool_.clock().steady_ms();
-  const std::string position = rows.empty() ? "" : rows[0].text("position");
+  const std::string position = behind.value_or("");
   if (std::exchange(standby_position_, position) != position) standby_moved_ms_ = now_ms;
   if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return base::HealthIssue();
   return commits_blocked_issue("no responsive standby");

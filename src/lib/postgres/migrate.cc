@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "crypto/hash.h"
+#include "postgres/decode.h"
 #include "postgres/transaction.h"
 
 namespace bookstore::postgres {
@@ -31,6 +32,13 @@ constexpr Statement kApplied{
     "SELECT version, name, checksum FROM public.schema_migration ORDER BY version"};
 constexpr Statement kRecord{
     "INSERT INTO public.schema_migration (version, name, checksum) VALUES ($1, $2, $3)"};
+
+struct AppliedMigration {
+  int version = 0;
+  std::string name;
+  std::string checksum;
+};
+BOOST_DESCRIBE_STRUCT(AppliedMigration, (), (version, name, checksum))
 
 struct MigrationFile {
   std::string name;
@@ -84,8 +92,8 @@ absl::StatusOr<Files> read_files(const std::filesystem::path& folder) {
 absl::StatusOr<int> check_applied(const Result& applied, const Files& files, NewerSchema newer) {
   int highest = 0;
   std::set<int> known;
-  for (const Row row : applied) {
-    const int version = static_cast<int>(row.int64("version"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto migrations, all<AppliedMigration>(applied));
+  for (const auto& [version, name, checksum] : migrations) {
     const auto file = files.find(version);
     if (newer == NewerSchema::kAccept && files.lower_bound(version) == files.end()) {
       highest = version;
@@ -93,10 +101,10 @@ absl::StatusOr<int> check_applied(const Result& applied, const Files& files, New
     }
     if (file == files.end()) {
       return absl::FailedPreconditionError(
-          absl::StrCat("the database has migration ", row.text("name"),
+          absl::StrCat("the database has migration ", name,
                        ", which this program does not know: it was migrated by a newer version"));
     }
-    if (file->second.checksum != row.text("checksum")) {
+    if (file->second.checksum != checksum) {
       return absl::FailedPreconditionError(absl::StrCat(
           "migration ", file->second.name,
           " was changed after it was applied: restore the file and add a new one instead"));

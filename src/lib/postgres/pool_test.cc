@@ -119,7 +119,7 @@ TEST(Pool, ClosesOnlyConnectionsThatWereIdleForTheLimit) {
     while (leases.size() < count) {
       leases.push_back(pool.acquire(deadline).value());
       const auto rows = leases.back()->query({"SELECT pg_backend_pid() AS pid"}, {}, deadline);
-      pids.push_back(rows.value()[0].int64("pid"));
+      pids.push_back(rows.value().row_or_die().int64("pid"));
     }
     return pids;
   };

@@ -48,7 +48,9 @@ class PostgresTest : public ::testing::Test {
     ASSERT_TRUE(status.ok()) << status;
   }
   int64_t count() {
-    return (*connection_->query({"SELECT count(*) AS n FROM shelf"}, {}, deadline()))[0].int64("n");
+    return (*connection_->query({"SELECT count(*) AS n FROM shelf"}, {}, deadline()))
+        .row_or_die()
+        .int64("n");
   }
 
   std::unique_ptr<TestDatabase> database_;
@@ -68,13 +70,13 @@ TEST_F(PostgresTest, ScalarValuesRoundTrip) {
       {"SELECT *, copies > 2 AS many, copies / 2.0 AS half FROM shelf ORDER BY id"}, {},
       deadline());
   ASSERT_TRUE(result.ok()) << result.status();
-  const Row first = (*result)[0];
+  const Row first = result->row_or_die();
   EXPECT_EQ(first.text("title"), title);
-  EXPECT_EQ(first.bytes("cover"), cover);
+  EXPECT_EQ(first.text("cover"), cover);
   EXPECT_EQ(first.int64("copies"), 3);
   EXPECT_TRUE(first.boolean("many"));
   EXPECT_EQ(first.real("half"), 1.5);
-  const Row second = (*result)[1];
+  const Row second = result->row_or_die(1);
   EXPECT_TRUE(second.is_null("cover"));
   EXPECT_EQ(second.maybe_text("title"), std::nullopt);
   EXPECT_EQ(second.maybe_int64("copies"), std::nullopt);
@@ -91,12 +93,12 @@ TEST_F(PostgresTest, ArraysRoundTrip) {
        std::vector<Bytes>{{"a"}, {std::string("\0'\\\"", 4)}}},
       deadline());
   ASSERT_TRUE(result.ok()) << result.status();
-  const Row row = (*result)[0];
+  const Row row = result->row_or_die();
   EXPECT_EQ(row.texts("words"), words);
   EXPECT_EQ(row.int64s("numbers"), numbers);
   EXPECT_EQ(row.texts("nothing"), std::vector<std::string>{});
   EXPECT_EQ(row.int64("n"), static_cast<int64_t>(words.size()));
-  EXPECT_EQ(row.bytes("second"), std::string("\0'\\\"", 4));
+  EXPECT_EQ(row.text("second"), std::string("\0'\\\"", 4));
 }
 
 TEST_F(PostgresTest, ErrorsMapToCodesAndOmitValues) {
@@ -135,7 +137,7 @@ TEST_F(PostgresTest, BatchIsAtomic) {
   const size_t sum = batch.add({"SELECT sum(copies)::bigint AS n FROM shelf"}, {});
   const auto results = batch.run(deadline());
   ASSERT_TRUE(results.ok()) << results.status();
-  EXPECT_EQ((*results)[sum][0].int64("n"), 500 * 501 / 2);
+  EXPECT_EQ((*results)[sum].row_or_die().int64("n"), 500 * 501 / 2);
   EXPECT_EQ((*results)[0].affected(), 1);
 
   batch.add(kPut, {501, "new", std::nullopt, 1});
@@ -155,7 +157,8 @@ TEST_F(PostgresTest, BatchMayExceedSocketBuffers) {
   for (int i = 0; i < 200; ++i) batch.add({"SELECT $1::text AS echo"}, {big});
   const auto results = batch.run(deadline());
   ASSERT_TRUE(results.ok()) << results.status();
-  for (const Result& result : *results) EXPECT_EQ(result[0].raw("echo").size(), big.size());
+  for (const Result& result : *results)
+    EXPECT_EQ(result.row_or_die().raw("echo").size(), big.size());
 }
 
 TEST_F(PostgresTest, UncommittedTransactionRollsBack) {
@@ -238,7 +241,7 @@ TEST_F(PostgresTest, DeadlockedTransactionIsRetried) {
   EXPECT_GE(tries, 3);
   const auto sum =
       connection_->query({"SELECT sum(copies)::bigint AS n FROM shelf"}, {}, deadline());
-  EXPECT_EQ((*sum)[0].int64("n"), 4);
+  EXPECT_EQ(sum->row_or_die().int64("n"), 4);
 }
 
 TEST_F(PostgresTest, PoolLimitsConnectionsAndReplacesBrokenOnes) {
@@ -387,8 +390,8 @@ TEST_F(MigrateTest, StatementTimeoutOfFileFollowsDeadlineBeyondSessionLimit) {
        "WHERE name = 'statement_timeout'"},
       {}, deadline());
   ASSERT_TRUE(rows.ok()) << rows.status();
-  EXPECT_GT((*rows)[0].int64("during_ms"), 10 * kServerTimeoutMs);
-  EXPECT_EQ((*rows)[0].int64("after_ms"), kServerTimeoutMs);
+  EXPECT_GT(rows->row_or_die().int64("during_ms"), 10 * kServerTimeoutMs);
+  EXPECT_EQ(rows->row_or_die().int64("after_ms"), kServerTimeoutMs);
 }
 
 TEST_F(MigrateTest, WaitForConcurrentRunOutlastsSessionStatementTimeout) {
@@ -412,7 +415,9 @@ TEST_F(MigrateTest, FailedFileRollsBackCompletely) {
   write("0002_b.sql", "INSERT INTO a VALUES (2); INSERT INTO a VALUES ('two');");
   EXPECT_FALSE(migrate_now().ok());
   EXPECT_FALSE(connection_->in_transaction());
-  EXPECT_EQ((*connection_->query({"SELECT count(*) AS n FROM a"}, {}, deadline()))[0].int64("n"),
+  EXPECT_EQ((*connection_->query({"SELECT count(*) AS n FROM a"}, {}, deadline()))
+                .row_or_die()
+                .int64("n"),
             0);
   write("0002_b.sql", "INSERT INTO a VALUES (2);");
   EXPECT_TRUE(migrate_now().ok());

@@ -2,12 +2,14 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
 
 // Forward declaration, so that users of this header do not need libpq-fe.h.
 extern "C" {
@@ -16,39 +18,54 @@ struct pg_result;
 
 namespace bookstore::postgres {
 
-class Result;
-
-// One row of a Result, accessed by column name. Must not outlive the Result. An unknown column, a
-// value of the wrong type, or a NULL read by other than maybe_*() or raw() is a bug in the SQL and
-// fails a CHECK.
+// One row of a Result while it is being decoded (decode.h). A value that does not fit the requested
+// type, including an unexpected NULL, reads as zero or empty and sets status(), which the decoding
+// function then returns. An unknown column is a bug in the SQL and fails a CHECK. Not thread-safe.
 class Row {
  public:
+  bool has(std::string_view column) const { return find(column) >= 0; }
+  std::string_view column_name(int index) const;  // `index` starts at 0.
+
   bool is_null(std::string_view column) const;
+  // Reads an integer, or a timestamptz as a base::WallMs, rounded to the nearest millisecond.
   int64_t int64(std::string_view column) const;
-  double real(std::string_view column) const;
+  double real(std::string_view column) const;  // Must be finite.
   bool boolean(std::string_view column) const;
+  // Reads the content of a bytea, and the text form of any other type.
   std::string text(std::string_view column) const;
-  std::string bytes(std::string_view column) const;               // bytea
   std::vector<int64_t> int64s(std::string_view column) const;     // bigint[]
   std::vector<std::string> texts(std::string_view column) const;  // text[]
 
   std::optional<int64_t> maybe_int64(std::string_view column) const;
-  std::optional<double> maybe_real(std::string_view column) const;
   std::optional<std::string> maybe_text(std::string_view column) const;
-  std::optional<std::string> maybe_bytes(std::string_view column) const;
   // Returns the server's text form of any type without copying it; empty for NULL.
   std::string_view raw(std::string_view column) const;
 
+  // Marks the row as damaged, unless it already is. `problem` continues the sentence "COLUMN …" and
+  // must not quote the value.
+  void reject(std::string_view column, std::string_view problem) const;
+  // Returns OK or a damaged_row_error(), which names the row by its first column `id` or `*_id`.
+  const absl::Status& status() const { return status_; }
+
  private:
   friend class Result;
-  Row(const Result* result, int row) : result_(result), row_(row) {}
-  std::string_view value(std::string_view column) const;
+  Row(std::shared_ptr<const pg_result> result, size_t row, bool aborts)
+      : result_(std::move(result)), row_(static_cast<int>(row)), aborts_(aborts) {}
+  int find(std::string_view column) const;
+  int index_of(std::string_view column) const;
+  std::string_view raw_at(int index) const;
+  std::string_view required_at(int index) const;
+  std::string_view id() const;
 
-  const Result* result_;
+  std::shared_ptr<const pg_result> result_;
   int row_;
+  bool aborts_;
+  mutable absl::Status status_;
 };
 
-// The rows returned by one statement. Move-only. Immutable, so concurrent reads are safe.
+using RowReader = absl::FunctionRef<void(const Row&)>;
+
+// The rows returned by one statement. Immutable, so concurrent reads are safe.
 class Result {
  public:
   Result() = default;  // No rows returned or affected.
@@ -59,32 +76,17 @@ class Result {
   bool empty() const { return rows() == 0; }
   // Returns the number of rows changed by INSERT, UPDATE or DELETE, or returned by SELECT.
   int64_t affected() const;
-  // Returns the row at a zero-based index. CHECK-fails if it is out of range.
-  Row operator[](size_t row) const;
+  // Calls `reader` with the row at a zero-based index and returns the row's status. A missing row
+  // counts as damaged.
+  [[nodiscard]] absl::Status read(size_t row, RowReader reader) const;
 
-  class Iterator {
-   public:
-    Iterator(const Result* result, size_t row) : result_(result), row_(row) {}
-    Row operator*() const { return (*result_)[row_]; }
-    Iterator& operator++() {
-      ++row_;
-      return *this;
-    }
-    bool operator!=(const Iterator& other) const { return row_ != other.row_; }
-
-   private:
-    const Result* result_;
-    size_t row_;
-  };
-  Iterator begin() const { return {this, 0}; }
-  Iterator end() const { return {this, rows()}; }
+  // For tests and benchmarks only, which cmake/layers.cmake enforces: a missing or damaged row
+  // fails a CHECK.
+  Row row_or_die(size_t row = 0) const;
+  std::vector<Row> rows_or_die() const;
 
  private:
-  friend class Row;
-  struct Clear {
-    void operator()(pg_result* result) const;
-  };
-  std::unique_ptr<pg_result, Clear> result_;
+  std::shared_ptr<pg_result> result_;
 };
 
 // Parses the text form of a one-dimensional PostgreSQL array, such as {1,2} or {"a b",c}. Returns

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "postgres/error.h"
 #include "telemetry/log.h"
 
@@ -11,7 +12,7 @@ namespace {
 constexpr base::DurationMs kSchemaCheckTimeoutMs = 3'000;
 constexpr char kUndefinedTable[] = "42P01";
 constexpr Statement kSchemaChecksums{
-    "SELECT string_agg(checksum, ';' ORDER BY version) AS checksums FROM public.schema_migration"};
+    "SELECT coalesce(string_agg(checksum, ';' ORDER BY version), '') FROM public.schema_migration"};
 constexpr Statement kSchemaVersion{
     "SELECT coalesce(max(version), 0) AS version FROM public.schema_migration"};
 
@@ -20,7 +21,7 @@ constexpr Statement kSchemaVersion{
 absl::StatusOr<std::string> applied_schema_checksums(Connection& connection,
                                                      base::Deadline deadline) {
   const auto rows = connection.query(kSchemaChecksums, {}, deadline);
-  if (rows.ok()) return (*rows)[0].maybe_text("checksums").value_or("");
+  if (rows.ok()) return one<std::string>(rows);
   if (sqlstate(rows.status()) == kUndefinedTable) return "";
   return rows.status();
 }
@@ -63,7 +64,7 @@ absl::Status check_schema_version(Pool& pool) {
   if (!rows.ok() && sqlstate(rows.status()) != kUndefinedTable) return rows.status();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
   BOOKSTORE_RETURN_IF_ERROR(check_schema_files(*lease, deadline));
-  const int64_t found = rows.ok() ? (*rows)[0].int64("version") : 0;
+  const int64_t found = one<int64_t>(rows).value_or(0);
   const int needed = built_schema_version();
   if (found < needed)
     return absl::FailedPreconditionError(absl::StrCat("the database has schema version ", found,

@@ -43,13 +43,14 @@ class StandbyTest : public ::testing::Test {
   int64_t sold() {
     const auto rows = open()->query({"SELECT count(*) AS sold FROM sold"}, {}, servers_.deadline());
     EXPECT_TRUE(rows.ok()) << rows.status();
-    return (*rows)[0].int64("sold");
+    return rows->row_or_die().int64("sold");
   }
   // Returns the port of the server that a new connection reaches, or the error message.
   std::string connected_port() {
     auto connection = Connection::open(servers_.conninfo(), servers_.clock(), in_ms(5'000));
     if (!connection.ok()) return std::string(connection.status().message());
-    return std::string((*(*connection)->query(kPort, {}, servers_.deadline()))[0].raw("port"));
+    return std::string(
+        (*(*connection)->query(kPort, {}, servers_.deadline())).row_or_die().raw("port"));
   }
   std::string port_of(int server) const {
     const std::string conninfo = servers_.conninfo(server);
@@ -191,7 +192,7 @@ TEST_F(StandbyTest, PoolDiscardsConnectionsToReadOnlyServer) {
   while (!pool.query(kSell, {2}, in_ms(1'000)).ok() && !back.passed(servers_.clock())) {
     std::this_thread::yield();
   }
-  EXPECT_EQ(std::string((*pool.query(kPort, {}, servers_.deadline()))[0].raw("port")),
+  EXPECT_EQ(std::string((*pool.query(kPort, {}, servers_.deadline())).row_or_die().raw("port")),
             port_of(kSecond));
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "postgres/outage_log.h"
 #include "telemetry/throttle.h"
 
@@ -28,6 +29,12 @@ constexpr postgres::Statement kPage{
 constexpr postgres::Statement kSnapshot{
     "SELECT pg_snapshot_xmin(now) AS oldest, pg_snapshot_xmax(now) AS next"
     " FROM pg_current_snapshot() AS now"};
+
+struct TransactionRange {
+  int64_t oldest = 0, next = 0;
+};
+BOOST_DESCRIBE_STRUCT(TransactionRange, (), (oldest, next))
+
 // Selects rows by the id of the transaction that last wrote them. The upper bound excludes rows of
 // a restored database, whose transaction ids can lie in the future.
 constexpr postgres::Statement kNewRows{
@@ -175,14 +182,13 @@ absl::Status History::load() {
   const auto deadline = [this] { return base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs); };
   // Takes the snapshot before the first page, so that the first poll finds the rows that were
   // written during the load.
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto snapshot, pool_.query(kSnapshot, {}, deadline()));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto oldest,
-                             pool_.query(kOldest, {config_.load_max}, deadline()));
-  const int64_t at_ms =
-      std::max(oldest[0].int64("at_ms"), pool_.clock().wall_ms() - config_.retention_ms);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto snapshot, postgres::one<TransactionRange>(pool_.query(kSnapshot, {}, deadline())));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto oldest, postgres::one<int64_t>(pool_.query(
+                                                    kOldest, {config_.load_max}, deadline())));
+  const int64_t at_ms = std::max(oldest, pool_.clock().wall_ms() - config_.retention_ms);
   BOOKSTORE_RETURN_IF_ERROR(read_pages(kPage, at_ms, INT64_MIN, loaded_));
-  watermark_.on_read(snapshot[0].int64("oldest"), snapshot[0].int64("next"),
-                     pool_.clock().steady_ms());
+  watermark_.on_read(snapshot.oldest, snapshot.next, pool_.clock().steady_ms());
   return absl::OkStatus();
 }
 
@@ -190,11 +196,11 @@ absl::Status History::load() {
 // counters deduplicate.
 absl::Status History::read_new_rows() {
   const auto deadline = base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto snapshot, pool_.query(kSnapshot, {}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto snapshot,
+                             postgres::one<TransactionRange>(pool_.query(kSnapshot, {}, deadline)));
   BOOKSTORE_RETURN_IF_ERROR(
       read_pages(kNewRows, watermark_.next_read_from() - 1, INT64_MAX, polled_));
-  watermark_.on_read(snapshot[0].int64("oldest"), snapshot[0].int64("next"),
-                     pool_.clock().steady_ms());
+  watermark_.on_read(snapshot.oldest, snapshot.next, pool_.clock().steady_ms());
   return absl::OkStatus();
 }
 
@@ -207,14 +213,14 @@ absl::Status History::read_pages(const postgres::Statement& next_page, int64_t m
                                      base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs)));
     if (rows.empty()) return absl::OkStatus();
     Page page;
-    for (size_t i = 0; i < rows.rows(); ++i) {
-      page.attempts.push_back(read_attempt(rows[i]));
-      if (const auto declined_at_ms = rows[i].maybe_int64("declined_at_ms")) {
+    BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
+      page.attempts.push_back(read_attempt(row));
+      if (const auto declined_at_ms = row.maybe_int64("declined_at_ms")) {
         page.declined_orders.emplace_back(page.attempts.back().order_key, *declined_at_ms);
       }
-    }
+      mark = row.int64("mark");
+    }));
     on_page_(page);
-    mark = rows[rows.rows() - 1].int64("mark");
     intent = to_bigint(page.attempts.back().intent);
     count.increment(page.attempts.size());
     if (static_cast<int64_t>(page.attempts.size()) < kPageRows) return absl::OkStatus();

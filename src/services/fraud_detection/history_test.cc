@@ -140,7 +140,7 @@ TEST_F(HistoryTest, LoadsOnlyNewestAttemptsAndDeletesExpiredOnes) {
   const auto rows = database_->pool().query({"SELECT count(*) AS n FROM fraud.attempt"}, {},
                                             database_->deadline());
   ASSERT_TRUE(rows.ok()) << rows.status();
-  EXPECT_EQ((*rows)[0].int64("n"), 0);
+  EXPECT_EQ(rows->row_or_die().int64("n"), 0);
 }
 
 TEST_F(HistoryTest, CountersOfSeveralInstancesConverge) {

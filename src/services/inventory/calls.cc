@@ -28,6 +28,10 @@ std::vector<OrderResult> execute_call(const std::string& host, Phase phase, uint
       result.code = ResultCode::kStaleFence;
       continue;
     }
+    if (locked.damaged.contains(order.order_id)) {
+      result.code = ResultCode::kPending;
+      continue;
+    }
     OrderRow row = locked.orders[order.order_id];
     const State before = row.state;
     const bool is_new = before == State::kNone;

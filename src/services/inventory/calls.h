@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,8 @@ struct LockedRows {
   // By order id.
   std::map<std::string, OrderRow> orders;
   Stock stock;
+  // Orders whose rows cannot be read. They stay pending and unchanged until they are repaired.
+  std::set<std::string> damaged = {};
 };
 
 // A row to write: an insert if `from` is kNone, otherwise an update from that state.

@@ -97,7 +97,7 @@ class InventorySequences : public InventoryFixture {
         sql({"SELECT order_id, state, reason, fencing_token, book_ids, quantities, clock "
              "FROM inventory.participant WHERE order_id = ANY ($1::text[])"},
             {ids});
-    for (const auto row : found) {
+    for (const auto& row : found.rows_or_die()) {
       ModelRow& out = rows[row.text("order_id")];
       out.state = parse_state(row.raw("state")).value_or(State::kNone);
       out.reason = row.text("reason");
@@ -106,7 +106,7 @@ class InventorySequences : public InventoryFixture {
       const auto quantities = row.int64s("quantities");
       for (size_t i = 0; i < books.size(); ++i) out.lines.push_back({books[i], quantities[i]});
       out.clock =
-          causality::VectorClock::decode(row.bytes("clock")).value_or(causality::VectorClock());
+          causality::VectorClock::decode(row.text("clock")).value_or(causality::VectorClock());
     }
     return rows;
   }

@@ -10,6 +10,7 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "participant/cluster_check.h"
+#include "postgres/decode.h"
 
 namespace bookstore::inventory {
 namespace {
@@ -94,23 +95,20 @@ absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<Ord
   return absl::OkStatus();
 }
 
-absl::StatusOr<OrderRow> read_order(const Row& row) {
-  OrderRow stored;
-  const auto state = parse_state(row.raw("state"));
-  const auto clock = causality::VectorClock::decode(row.bytes("clock"));
-  if (!state || !clock) {
-    return absl::DataLossError(absl::StrCat(
-        "inventory.participant has an invalid state or clock for order ", row.text("order_id")));
-  }
-  stored.state = *state;
+void read_order(const Row& row, LockedRows& locked) {
+  const std::string order_id = row.text("order_id");
+  OrderRow& stored = locked.orders[order_id];
+  stored.state = postgres::parsed(row, "state", parse_state);
   stored.reason = row.text("reason");
-  stored.clock = *clock;
+  stored.clock = postgres::parsed(row, "clock", causality::VectorClock::decode);
   const auto book_ids = row.texts("book_ids");
   const auto quantities = row.int64s("quantities");
-  for (size_t i = 0; i < book_ids.size(); ++i) {
-    stored.lines.push_back({book_ids[i], quantities[i]});
+  if (quantities.size() != book_ids.size()) row.reject("quantities", "does not match book_ids");
+  if (!row.status().ok()) {
+    locked.damaged.insert(order_id);
+    return;
   }
-  return stored;
+  for (size_t i = 0; i < book_ids.size(); ++i) stored.lines.push_back({book_ids[i], quantities[i]});
 }
 
 absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Phase phase, int64_t fence,
@@ -133,15 +131,16 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Phase phase, int6
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
   LockedRows locked;
-  locked.highest_fence = static_cast<uint64_t>(results[fence_index][0].int64("highest"));
-  locked.foreign_cluster =
-      participant::is_foreign_cluster(results[fence_index][0].raw("cluster_id"), cluster_id);
-  for (const Row row : results[orders_index]) {
-    BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
-  }
-  for (const Row row : results[stock_index]) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(results[fence_index], [&](const Row& row) {
+    locked.highest_fence = static_cast<uint64_t>(row.int64("highest"));
+    locked.foreign_cluster = participant::is_foreign_cluster(row.raw("cluster_id"), cluster_id);
+  }));
+  postgres::read_each(results[orders_index], [&](const Row& row) {
+    read_order(row, locked);
+  }).IgnoreError();  // See locked.damaged.
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(results[stock_index], [&](const Row& row) {
     locked.stock.add(row.raw("book_id"), row.int64("free"));
-  }
+  }));
   return locked;
 }
 

@@ -38,6 +38,19 @@ TEST_F(InventoryTest, CallFromForeignClusterHoldsNothingAndKeepsFence) {
   EXPECT_EQ(prepare(1, "ours"), ResultCode::kPrepared);
 }
 
+TEST_F(InventoryTest, DamagedRowLeavesOnlyItsOrderPending) {
+  import({"emma"}, {5});
+  const std::vector<OrderCall> orders = {{new_order(), {{"emma", 1}}, {}},
+                                         {new_order(), {{"emma", 2}}, {}}};
+  send_batch(Phase::kPrepare, 1, orders);
+  sql({"UPDATE inventory.participant SET clock = '\\xff' WHERE order_id = $1"},
+      {orders[0].order_id});
+  const auto results = send_batch(Phase::kCommit, 1, orders);
+  EXPECT_EQ(results[0].code, ResultCode::kPending);
+  EXPECT_EQ(results[1].code, ResultCode::kCommitted);
+  EXPECT_EQ(stock("emma"), (StockRow{5, 1, 2, 2}));
+}
+
 TEST_F(InventoryTest, AbortReleasesHeldStock) {
   import({"emma"}, {5});
   const std::string order = new_order();
@@ -91,10 +104,10 @@ TEST_F(InventoryTest, StaleFencingTokenHasNoEffect) {
   EXPECT_EQ(send_one(Phase::kPrepare, 6, new_order()), ResultCode::kStaleFence);
   EXPECT_EQ(stock("emma"), (StockRow{5, 2, 0, 3}));
   EXPECT_EQ(send_one(Phase::kCommit, 7, stored), ResultCode::kCommitted);
-  EXPECT_EQ(
-      sql({"SELECT fencing_token FROM inventory.participant WHERE order_id = $1"}, {stored})[0]
-          .int64("fencing_token"),
-      7);
+  EXPECT_EQ(sql({"SELECT fencing_token FROM inventory.participant WHERE order_id = $1"}, {stored})
+                .row_or_die()
+                .int64("fencing_token"),
+            7);
 }
 
 TEST_F(InventoryTest, VectorClockPersistsAcrossCalls) {
@@ -158,7 +171,8 @@ TEST_F(InventoryTest, ImportTreatsQuantityAsShelfCount) {
   EXPECT_EQ(send_one(Phase::kPrepare, 1, new_order()), ResultCode::kVotedNo);
   EXPECT_EQ(send_one(Phase::kAbort, 1, held), ResultCode::kAborted);
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 4, 1}));
-  EXPECT_EQ(sql({"SELECT count(*) AS n FROM inventory.published_audit"})[0].int64("n"), 0);
+  EXPECT_EQ(sql({"SELECT count(*) AS n FROM inventory.published_audit"}).row_or_die().int64("n"),
+            0);
 }
 
 TEST_F(InventoryTest, RepeatedCommitKeepsTimeOfSale) {
@@ -167,9 +181,9 @@ TEST_F(InventoryTest, RepeatedCommitKeepsTimeOfSale) {
   send_one(Phase::kPrepare, 1, order);
   send_one(Phase::kCommit, 1, order);
   const postgres::Statement sold_at{"SELECT changed_at::text AS at FROM inventory.participant"};
-  const std::string first = sql(sold_at)[0].text("at");
+  const std::string first = sql(sold_at).row_or_die().text("at");
   EXPECT_EQ(send_one(Phase::kCommit, 2, order), ResultCode::kCommitted);
-  EXPECT_EQ(sql(sold_at)[0].text("at"), first);
+  EXPECT_EQ(sql(sold_at).row_or_die().text("at"), first);
 }
 
 TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
@@ -182,7 +196,7 @@ TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
         legal = legal || name_of(decide(*parse_state(from), phase, "").next) == to;
       }
       const auto row = sql({"SELECT inventory.is_legal_transition($1, $2) AS legal"}, {from, to});
-      EXPECT_EQ(row[0].boolean("legal"), legal) << from << " → " << to;
+      EXPECT_EQ(row.row_or_die().boolean("legal"), legal) << from << " → " << to;
     }
   }
   import({"emma"}, {1});
@@ -209,7 +223,7 @@ TEST_F(InventoryTest, UpdateOfStateIsHeapOnly) {
   batch.add({"UPDATE inventory.participant SET state = 'committed', changed_at = now()"}, {});
   batch.add(count, {});
   const auto results = batch.run(deadline()).value();
-  EXPECT_EQ(results.back()[0].int64("n") - results.front()[0].int64("n"), 1);
+  EXPECT_EQ(results.back().row_or_die().int64("n") - results.front().row_or_die().int64("n"), 1);
 }
 
 TEST_F(InventoryTest, BatchIsOneTransaction) {
@@ -221,8 +235,8 @@ TEST_F(InventoryTest, BatchIsOneTransaction) {
     const auto written =
         sql({"SELECT count(*) AS rows, count(DISTINCT xmin::text) AS transactions "
              "FROM inventory.participant"});
-    EXPECT_EQ(written[0].int64("rows"), 32);
-    EXPECT_EQ(written[0].int64("transactions"), 1) << name_of(phase);
+    EXPECT_EQ(written.row_or_die().int64("rows"), 32);
+    EXPECT_EQ(written.row_or_die().int64("transactions"), 1) << name_of(phase);
   }
   EXPECT_EQ(stock("emma"), (StockRow{100, 0, 32, 68}));
 }
@@ -267,7 +281,7 @@ TEST_F(InventoryTest, ConcurrentCallsNeitherOversellNorDeadlock) {
            "sold <> (SELECT coalesce(sum(line.quantity), 0) FROM inventory.participant p,"
            "         unnest(p.book_ids, p.quantities) AS line (book_id, quantity)"
            "         WHERE p.state = 'committed' AND line.book_id = s.book_id)"});
-  EXPECT_EQ(violations[0].int64("n"), 0);
+  EXPECT_EQ(violations.row_or_die().int64("n"), 0);
 }
 
 TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
@@ -309,7 +323,7 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
   EXPECT_EQ(refused, 450);
   EXPECT_EQ(stock("emma"), (StockRow{50, 50, 0, 0}));
   const auto violations = sql({"SELECT count(*) AS n FROM inventory.published_audit"});
-  EXPECT_EQ(violations[0].int64("n"), 0);
+  EXPECT_EQ(violations.row_or_die().int64("n"), 0);
   // in_transaction() retries after a deadlock and would hide it, so check the server's deadlock
   // counter. Each session must flush its statistics first.
   std::vector<postgres::Lease> sessions;
@@ -323,7 +337,7 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
   const auto deadlocks =
       sql({"SELECT deadlocks AS n FROM pg_stat_database "
            "WHERE datname = current_database()"});
-  EXPECT_EQ(deadlocks[0].int64("n"), 0);
+  EXPECT_EQ(deadlocks.row_or_die().int64("n"), 0);
 }
 
 TEST_F(InventoryTest, ConcurrentPrepareFromTwoLeadersHoldsOnce) {

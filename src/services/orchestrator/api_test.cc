@@ -105,7 +105,7 @@ TEST_F(HttpApiTest, CustomerTokenIdentifiesShopperAndIsNeverStored) {
   EXPECT_THAT(log, Not(HasSubstr(signature)));
   for (const char* table : {"orders.orders", "orders.idempotency_key", "orders.event"}) {
     for (const postgres::Row& row :
-         sql(std::string("SELECT t::text AS row FROM ") + table + " t")) {
+         sql(std::string("SELECT t::text AS row FROM ") + table + " t").rows_or_die()) {
       EXPECT_THAT(row.text("row"), Not(HasSubstr(signature))) << table;
       EXPECT_THAT(row.text("row"), Not(HasSubstr(base::to_hex(signature)))) << table;
     }
@@ -168,7 +168,7 @@ TEST_F(HttpApiTest, CardNumberIsNeverLoggedOrStored) {
   for (const char* table :
        {"orders.orders", "orders.order_line", "orders.idempotency_key", "orders.event"}) {
     for (const postgres::Row& row :
-         sql(std::string("SELECT t::text AS row FROM ") + table + " t")) {
+         sql(std::string("SELECT t::text AS row FROM ") + table + " t").rows_or_die()) {
       EXPECT_THAT(row.text("row"), Not(HasSubstr(kCardNumber))) << table;
       EXPECT_THAT(row.text("row"), Not(HasSubstr(base::to_hex(kCardNumber)))) << table;
     }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::orchestrator {
@@ -33,7 +34,14 @@ constexpr postgres::Statement kAdvanceRetentionClock{R"(
     ON CONFLICT (only_row) DO UPDATE
       SET trusted_at = excluded.trusted_at, gap_at = coalesce(excluded.gap_at, clock.gap_at))
   SELECT skewed, unconfirmed, today, to_char(last_at AT TIME ZONE 'UTC', 'YYYY-MM-DD') AS last_day,
-    (extract(epoch FROM now()) * 1000)::bigint AS now_ms FROM checked)"};
+    now() FROM checked)"};
+
+struct ClockSample {
+  bool skewed = false, unconfirmed = false;
+  std::string today, last_day;
+  base::WallMs now_ms = 0;
+};
+BOOST_DESCRIBE_STRUCT(ClockSample, (), (skewed, unconfirmed, today, last_day, now_ms))
 // A period of 0 stands for never.
 constexpr postgres::Statement kStoreRetentionPeriod{
     "INSERT INTO orders.retention_period AS p VALUES ($1, nullif($2::bigint, 0)) ON CONFLICT "
@@ -45,13 +53,13 @@ constexpr postgres::Statement kLongerRetentionPeriod{
     "WHERE rule = $1 AND (period_ms IS NULL OR period_ms > $2)"};
 
 // Returns "" if `sample`, the row of kAdvanceRetentionClock, is plausible.
-std::string describe_clock_problem(const postgres::Row& sample) {
-  if (sample.boolean("skewed"))
-    return "retention is paused, because the database's clock (on " + sample.text("today") +
+std::string describe_clock_problem(const ClockSample& sample) {
+  if (sample.skewed)
+    return "retention is paused, because the database's clock (on " + sample.today +
            ") is over 5 minutes from the orchestrator's; correct the one that is wrong";
-  if (!sample.boolean("unconfirmed")) return "";
-  return "retention is paused, because it last ran on " + sample.text("last_day") +
-         " and the date is now " + sample.text("today") +
+  if (!sample.unconfirmed) return "";
+  return "retention is paused, because it last ran on " + sample.last_day +
+         " and the date is now " + sample.today +
          "; correct the clock or, if it is right, restart with today's date in "
          "'up --set orchestrator.retention-confirm-date=YYYY-MM-DD'";
 }
@@ -111,7 +119,7 @@ absl::StatusOr<std::optional<base::DurationMs>> RetentionWorker::period_in_effec
            {{"reason",
              "the database records a longer period than the default; to change it, set --retain-" +
                  period.name}});
-  return longer[0].maybe_int64("period_ms");
+  return postgres::one<std::optional<base::DurationMs>>(longer);
 }
 
 absl::StatusOr<size_t> RetentionWorker::apply(const RetentionOptions::Period& period,
@@ -125,19 +133,20 @@ absl::StatusOr<size_t> RetentionWorker::apply(const RetentionOptions::Period& pe
 
 bool RetentionWorker::check_clock() {
   const base::Clock& clock = pool_.clock();
-  const auto rows = pool_.query(kAdvanceRetentionClock, {clock.wall_ms(), options_.confirmed_date},
-                                base::Deadline::after(clock, kRetentionBatchTimeoutMs));
-  if (!rows.ok()) {
-    record_failure("clock", rows.status());
+  const auto sample = postgres::one<ClockSample>(
+      pool_.query(kAdvanceRetentionClock, {clock.wall_ms(), options_.confirmed_date},
+                  base::Deadline::after(clock, kRetentionBatchTimeoutMs)));
+  if (!sample.ok()) {
+    record_failure("clock", sample.status());
     return false;
   }
-  const std::string problem = describe_clock_problem((*rows)[0]);
+  const std::string problem = describe_clock_problem(*sample);
   {
     const std::lock_guard lock(mutex_);
     pause_reason_ = problem;
   }
   const base::DurationMs since_jump_ms =
-      clock_jump_guard_.time_since_jump_ms((*rows)[0].int64("now_ms"), clock.steady_ms());
+      clock_jump_guard_.time_since_jump_ms(sample->now_ms, clock.steady_ms());
   if (problem.empty() && since_jump_ms >= kRetentionJumpPauseMs) return true;
   telemetry::Throttle("retention_paused", "", kRetentionLogIntervalMs)
       .log(telemetry::Level::kWarning,

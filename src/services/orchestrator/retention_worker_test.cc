@@ -123,7 +123,7 @@ TEST_F(RetentionWorkerTest, GapBetweenRunsPausesItUntilTheCurrentDateIsConfirmed
   EXPECT_THAT(worker_->pause_reason(), testing::HasSubstr("retention-confirm-date"));
 
   options_.confirmed_date =
-      sql("SELECT (now() AT TIME ZONE 'UTC')::date::text AS today")[0].text("today");
+      sql("SELECT (now() AT TIME ZONE 'UTC')::date::text AS today").row_or_die().text("today");
   start("730d");
   options_.confirmed_date = "";
   start("730d");

@@ -174,7 +174,7 @@ class ExecutionTest : public payment::IntentFixture {
     }
     return count;
   }
-  int64_t count(std::string_view query) { return sql({query})[0].int64("n"); }
+  int64_t count(std::string_view query) { return sql({query}).row_or_die().int64("n"); }
 
   telemetry::Registry metrics_;
   std::string folder_;

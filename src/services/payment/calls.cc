@@ -89,6 +89,10 @@ BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
       result.code = ResultCode::kStaleFence;
       continue;
     }
+    if (locked.damaged.contains(order.order_id)) {
+      result.code = ResultCode::kPending;
+      continue;
+    }
     OrderRow row = locked.orders[order.order_id];
     const State before = row.state;
     causality::Recorder recorder(host, row.clock);
@@ -124,6 +128,10 @@ void finish_call(const std::string& host, Phase phase, uint64_t fence,
     OrderResult& result = results[task.index];
     if (stale) {
       result.code = ResultCode::kStaleFence;  // A new leader took over during the provider call.
+      continue;
+    }
+    if (locked.damaged.contains(order.order_id)) {
+      result.code = ResultCode::kPending;
       continue;
     }
     OrderRow& row = locked.orders[order.order_id];

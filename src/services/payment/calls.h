@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -102,6 +103,8 @@ struct LockedRows {
   std::string database_instance = {};                                // See ledger_check.h.
   std::map<std::string, OrderStatus> order_statuses = {};            // Read with `key_hashes`.
   shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;  // The configured one.
+  // Orders whose rows cannot be read. They stay pending and unchanged until they are repaired.
+  std::set<std::string> damaged = {};
 };
 
 // A row to write: an insert if `from` is kNone, otherwise an update from that state.

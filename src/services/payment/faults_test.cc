@@ -34,7 +34,7 @@ class FaultsTest : public IntentFixture {
              "UNION ALL SELECT 'intent', order_id, state, status FROM payment.participant "
              "JOIN sandbox.intent USING (order_id) WHERE id <> intent_id OR (NOT unfinished AND "
              "(state, status) NOT IN (('committed', 'succeeded'), ('aborted', 'canceled')))"});
-    for (const auto row : violations) {
+    for (const auto& row : violations.rows_or_die()) {
       ADD_FAILURE() << row.text("name") << " " << row.text("subject") << ": expected "
                     << row.text("expected") << ", found " << row.text("found");
     }
@@ -241,8 +241,8 @@ TEST_F(FaultsTest, WrongCapturedAmountIsProtocolViolation) {
     EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "capture_differs");
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kProtocolViolation);
   const auto ledger = sql({"SELECT outcome, reason FROM payment.ledger WHERE step = 'capture'"});
-  EXPECT_EQ(ledger[0].text("outcome"), "differs");
-  EXPECT_EQ(ledger[0].text("reason"), "approved 2600 EUR instead");
+  EXPECT_EQ(ledger.row_or_die().text("outcome"), "differs");
+  EXPECT_EQ(ledger.row_or_die().text("reason"), "approved 2600 EUR instead");
 }
 
 TEST_F(FaultsTest, RetriesDoNotStarveFirstAttempts) {

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "payment/calls.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
@@ -45,6 +46,23 @@ constexpr postgres::Statement kCompareKeys{
     "   WHERE closed_code = '' AND cardinality(keys) > 0) "
     "FROM missing"};
 
+struct NewestApproval {
+  std::string instance;
+  std::optional<std::string> order_id, intent_id;
+};
+BOOST_DESCRIBE_STRUCT(NewestApproval, (), (instance, order_id, intent_id))
+
+struct ClosedCode {
+  std::string instance, closed_code;
+};
+BOOST_DESCRIBE_STRUCT(ClosedCode, (), (instance, closed_code))
+
+struct MissingKeys {
+  std::string instance;
+  std::vector<std::string> keys;
+};
+BOOST_DESCRIBE_STRUCT(MissingKeys, (), (instance, keys))
+
 }  // namespace
 
 LedgerCheck::LedgerCheck(postgres::Pool& pool, ProviderLedger& provider, LedgerCheckConfig config)
@@ -58,12 +76,12 @@ LedgerCheck::LedgerCheck(postgres::Pool& pool, ProviderLedger& provider, LedgerC
 
 bool LedgerCheck::is_due(base::Deadline deadline) {
   if (config_.provider_interval_ms == 0) return true;
-  const auto rows = pool_.query(kReadClosedCode, {}, deadline);
-  if (!rows.ok() || rows->empty()) return false;
+  const auto row = postgres::one<ClosedCode>(pool_.query(kReadClosedCode, {}, deadline));
+  if (!row.ok()) return false;
   const std::lock_guard lock(mutex_);
   if (pool_.clock().steady_ms() >= next_comparison_ms_) return true;
-  const bool reconciled = passed_instance_.empty() && (*rows)[0].raw("closed_code").empty();
-  return backoff_ms_ == 0 && (reconciled || (*rows)[0].raw("instance") != compared_instance_);
+  const bool reconciled = passed_instance_.empty() && row->closed_code.empty();
+  return backoff_ms_ == 0 && (reconciled || row->instance != compared_instance_);
 }
 
 absl::Status LedgerCheck::request_comparison(base::Deadline deadline) {
@@ -90,7 +108,8 @@ absl::Status LedgerCheck::compare(base::Deadline deadline) {
 absl::StatusOr<LedgerCheck::Comparison> LedgerCheck::run_comparison(base::Deadline deadline) {
   const std::string_view name =
       shop::name_of(config_.intents ? config_.intents->name() : shop::PaymentProvider::kSandbox);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto before, pool_.query(kReadInstance, {name}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto before, postgres::one<NewestApproval>(
+                                                    pool_.query(kReadInstance, {name}, deadline)));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto operations,
                              provider_.newest_operations(kComparedOperations, deadline));
   std::vector<std::string> keys, order_ids, intent_ids;
@@ -108,16 +127,15 @@ absl::StatusOr<LedgerCheck::Comparison> LedgerCheck::run_comparison(base::Deadli
   // A missing order is looked up again, because the wrong provider does have the later ones.
   Approval approval = unknown_;
   if (approval.order_id.empty()) {
-    approval = {before[0].maybe_text("order_id").value_or(""),
-                before[0].maybe_text("intent_id").value_or("")};
+    approval = {before.order_id.value_or(""), before.intent_id.value_or("")};
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const bool known, provider_has(approval, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto after, pool_.query(kCompareKeys, {keys}, deadline));
-  if (before[0].raw("instance") != after[0].raw("instance")) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto after, postgres::one<MissingKeys>(pool_.query(kCompareKeys, {keys}, deadline)));
+  if (before.instance != after.instance) {
     return absl::UnavailableError("the database restarted during the comparison");
   }
-  return Comparison{after[0].text("instance"), after[0].texts("keys"),
-                    known ? Approval{} : approval};
+  return Comparison{after.instance, after.keys, known ? Approval{} : approval};
 }
 
 absl::StatusOr<bool> LedgerCheck::provider_has(const Approval& approval, base::Deadline deadline) {

@@ -23,7 +23,7 @@ class LedgerCheckTest : public IntentFixture {
     return status;
   }
   std::string closed_code() {
-    return sql({"SELECT closed_code FROM executor.cluster"})[0].text("closed_code");
+    return sql({"SELECT closed_code FROM executor.cluster"}).row_or_die().text("closed_code");
   }
   size_t provider_operations() { return sandbox_->newest_operations(10, deadline())->size(); }
 

@@ -131,7 +131,7 @@ absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller c
   const base::Deadline pending_at = pending_time(deadline);
   BeginResult begin_result;
   if (orders.empty()) return begin_result.results;
-  RowSelection all;
+  RowSelection all{.skips_damaged = true};
   for (const OrderCall& order : orders) all.order_ids.push_back(order.order_id);
   BOOKSTORE_CRASH_BEFORE_ONE(begin_crash_point(phase));
   BOOKSTORE_RETURN_IF_ERROR(
@@ -143,7 +143,7 @@ absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller c
   if (tasks.empty()) return begin_result.results;
 
   const std::vector<StepResult> step_results = call_provider(orders, tasks, pending_at);
-  RowSelection called{.step_results = step_results};
+  RowSelection called{.step_results = step_results, .skips_damaged = true};
   for (const ProviderTask& task : tasks) called.order_ids.push_back(orders[task.index].order_id);
   std::vector<OrderResult> results;
   BOOKSTORE_CRASH_BEFORE_ONE(outcome_crash_point(phase));
@@ -174,7 +174,8 @@ absl::Status Payments::sweep(const std::vector<std::string>& order_ids, base::De
     }
   };
   BOOKSTORE_CRASH_BEFORE(kSweep);
-  BOOKSTORE_RETURN_IF_ERROR(rows_.transact(std::nullopt, {order_ids}, deadline, begin));
+  BOOKSTORE_RETURN_IF_ERROR(rows_.transact(
+      std::nullopt, {.order_ids = order_ids, .skips_damaged = true}, deadline, begin));
   BOOKSTORE_CRASH_AFTER(kSweep);
   const std::vector<StepResult> step_results = call_provider(orders, tasks, pending_time(deadline));
   if (step_results.empty()) return absl::OkStatus();
@@ -182,8 +183,8 @@ absl::Status Payments::sweep(const std::vector<std::string>& order_ids, base::De
     for (const std::string& order_id : order_ids) finish_sweep(order_id, locked, writes);
   };
   BOOKSTORE_CRASH_BEFORE(kVoided);
-  BOOKSTORE_RETURN_IF_ERROR(
-      rows_.transact(std::nullopt, {order_ids, {}, step_results}, deadline, finish));
+  BOOKSTORE_RETURN_IF_ERROR(rows_.transact(
+      std::nullopt, {order_ids, {}, step_results, /*skips_damaged=*/true}, deadline, finish));
   BOOKSTORE_CRASH_AFTER(kVoided);
   return absl::OkStatus();
 }

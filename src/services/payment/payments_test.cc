@@ -61,7 +61,7 @@ class PaymentsTest : public IntentFixture {
     const auto rows = sql({"SELECT step, outcome FROM payment.ledger WHERE order_id = $1 "
                            "ORDER BY step"},
                           {order.order_id});
-    for (const auto row : rows) {
+    for (const auto& row : rows.rows_or_die()) {
       absl::StrAppend(&text, text.empty() ? "" : "; ", row.text("step"), " ", row.text("outcome"));
     }
     return text;
@@ -94,6 +94,15 @@ TEST_F(PaymentsTest, CallFromForeignClusterCapturesNothingAndKeepsFence) {
   EXPECT_EQ(commit(9, "theirs"), ResultCode::kStaleFence);
   EXPECT_EQ(provider_ledger(order), "authorise approved");
   EXPECT_EQ(commit(1, "ours"), ResultCode::kCommitted);
+}
+
+TEST_F(PaymentsTest, DamagedRowLeavesOnlyItsOrderPending) {
+  const std::vector<OrderCall> orders = {new_call(), new_call()};
+  sql({"UPDATE payment.participant SET clock = '\\xff' WHERE order_id = $1"}, {orders[0].order_id});
+  const auto results = send_batch(Phase::kCommit, 1, orders);
+  EXPECT_EQ(results[0].code, ResultCode::kPending);
+  EXPECT_EQ(results[1].code, ResultCode::kCommitted);
+  EXPECT_EQ(provider_ledger(orders[0]), "authorise approved");
 }
 
 TEST_F(PaymentsTest, VoidAuthorisationNeedsReconciliationAndIsIdempotent) {
@@ -273,7 +282,7 @@ TEST_F(PaymentsTest, DatabaseAllowsOnlyLegalTransitions) {
   for (const auto& from : states) {
     for (const auto& to : states) {
       const auto row = sql({"SELECT payment.is_legal_transition($1, $2) AS legal"}, {from, to});
-      EXPECT_EQ(row[0].boolean("legal"), from == to || allowed.contains({from, to}))
+      EXPECT_EQ(row.row_or_die().boolean("legal"), from == to || allowed.contains({from, to}))
           << from << " → " << to;
     }
   }
@@ -304,7 +313,7 @@ TEST_F(PaymentsTest, UpdatesOfOpenStateAndOutcomeAreHeapOnly) {
   batch.add({"UPDATE payment.ledger SET outcome = 'unknown'"}, {});
   batch.add(count, {});
   const auto results = batch.run(deadline()).value();
-  EXPECT_EQ(results.back()[0].int64("n") - results.front()[0].int64("n"), 2);
+  EXPECT_EQ(results.back().row_or_die().int64("n") - results.front().row_or_die().int64("n"), 2);
 }
 
 TEST_F(PaymentsTest, PrepareThatConflictsWithConcurrentInsertIsRetried) {
@@ -336,9 +345,9 @@ TEST_F(PaymentsTest, BatchWritesAllOutcomesInOneTransaction) {
            "  count(DISTINCT l.xmin::text) AS ledger "
            "FROM payment.participant p JOIN payment.ledger l USING (order_id) "
            "WHERE l.step = 'capture'"});
-  EXPECT_EQ(written[0].int64("rows"), 32);
-  EXPECT_EQ(written[0].int64("n"), 1);
-  EXPECT_EQ(written[0].int64("ledger"), 1);
+  EXPECT_EQ(written.row_or_die().int64("rows"), 32);
+  EXPECT_EQ(written.row_or_die().int64("n"), 1);
+  EXPECT_EQ(written.row_or_die().int64("ledger"), 1);
 }
 
 }  // namespace

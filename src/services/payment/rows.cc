@@ -4,8 +4,12 @@
 #include "base/check.h"
 #include "base/status.h"
 #include "participant/cluster_check.h"
+#include "postgres/decode.h"
 
 namespace bookstore::payment {
+
+BOOST_DESCRIBE_STRUCT(OrderRow, (), (reason, token, amount, payment_method_id, intent_id))
+
 namespace {
 
 using postgres::Batch;
@@ -23,7 +27,7 @@ constexpr Statement kLockFence{
     "FROM payment.fencing_token FOR SHARE"};
 constexpr Statement kLockOrders{
     "SELECT order_id, state, reason, token, currency, amount_minor, clock, provider,"
-    " payment_method_id, intent_id "
+    " coalesce(payment_method_id, '') AS payment_method_id, coalesce(intent_id, '') AS intent_id "
     "FROM payment.participant WHERE order_id = ANY ($1::text[]) ORDER BY order_id FOR UPDATE"};
 constexpr Statement kReadLedger{
     "SELECT order_id, step, outcome FROM payment.ledger "
@@ -135,31 +139,24 @@ std::vector<Param> ledger_params(const std::vector<LedgerEntry>& entries) {
   return {keys, order_ids, steps, currencies, minors};
 }
 
-absl::StatusOr<OrderRow> read_order(const Row& row) {
-  OrderRow order;
-  const auto state = parse_state(row.raw("state"));
-  const auto clock = causality::VectorClock::decode(row.bytes("clock"));
-  const auto provider = shop::parse_payment_provider(row.raw("provider"));
-  if (!state || !clock || !provider) {
-    return absl::DataLossError(
-        absl::StrCat("payment.participant has an invalid state, clock or provider for order ",
-                     row.text("order_id")));
-  }
-  order.state = *state;
-  order.reason = row.text("reason");
-  order.token = row.text("token");
-  order.amount = {row.text("currency"), row.int64("amount_minor")};
-  order.clock = *clock;
-  order.provider = *provider;
-  order.payment_method_id = row.maybe_text("payment_method_id").value_or("");
-  order.intent_id = row.maybe_text("intent_id").value_or("");
-  return order;
+void read_order(const Row& row, OrderRow& order) {
+  order = postgres::as<OrderRow>(row);
+  order.state = postgres::parsed(row, "state", parse_state);
+  order.clock = postgres::parsed(row, "clock", causality::VectorClock::decode);
+  order.provider = postgres::parsed(row, "provider", shop::parse_payment_provider);
 }
 
 void read_ledger_entry(const Row& row, OrderRow& order) {
-  const auto outcome = parse_outcome(row.raw("outcome"));
-  BOOKSTORE_CHECK(outcome.has_value(), "unrecognised outcome in payment.ledger");
-  set_step_outcome(row.raw("step"), *outcome, order);
+  set_step_outcome(row.raw("step"), postgres::parsed(row, "outcome", parse_outcome), order);
+}
+
+// Reads each row into its order, or adds the order to `locked.damaged`. Returns the first error.
+absl::Status read_into_orders(const Result& rows, void (*read)(const Row&, OrderRow&),
+                              LockedRows& locked) {
+  return postgres::read_each(rows, [&](const Row& row) {
+    read(row, locked.orders[row.text("order_id")]);
+    if (!row.status().ok()) locked.damaged.insert(row.text("order_id"));
+  });
 }
 
 OrderStatus order_status_of(std::string_view state) {
@@ -189,23 +186,24 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::option
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
   LockedRows locked;
-  const Row fence = results[fence_index][0];
-  locked.highest_fence = static_cast<uint64_t>(fence.int64("highest"));
-  locked.foreign_cluster =
-      caller && participant::is_foreign_cluster(fence.raw("cluster_id"), caller->cluster_id);
-  locked.database_instance = fence.text("instance");
-  for (const Row row : results[orders_index]) {
-    BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
-  }
-  for (const Row row : results[ledger_index])
-    read_ledger_entry(row, locked.orders[row.text("order_id")]);
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(results[fence_index], [&](const Row& row) {
+    locked.highest_fence = static_cast<uint64_t>(row.int64("highest"));
+    locked.foreign_cluster =
+        caller && participant::is_foreign_cluster(row.raw("cluster_id"), caller->cluster_id);
+    locked.database_instance = row.text("instance");
+  }));
+  absl::Status damage = read_into_orders(results[orders_index], read_order, locked);
+  damage.Update(read_into_orders(results[ledger_index], read_ledger_entry, locked));
+  if (!rows.skips_damaged) BOOKSTORE_RETURN_IF_ERROR(damage);
+  for (const std::string& order_id : locked.damaged) locked.orders.erase(order_id);
   if (caller) return locked;
-  for (const Row row : results[ledger_index + 1]) {
-    locked.key_hashes[row.text("order_id")] = row.bytes("key_hash");
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(results[ledger_index + 1], [&](const Row& row) {
+    locked.key_hashes[row.text("order_id")] = row.text("key_hash");
     locked.order_statuses[row.text("order_id")] = order_status_of(row.raw("state"));
-  }
+  }));
   if (rows.tokens.empty()) return locked;
-  for (const Row row : results.back()) read_vault_row(row, locked);
+  BOOKSTORE_RETURN_IF_ERROR(
+      postgres::read_each(results.back(), [&](const Row& row) { read_vault_row(row, locked); }));
   return locked;
 }
 

@@ -30,6 +30,8 @@ struct Caller {
 struct RowSelection {
   std::vector<std::string> order_ids = {}, tokens = {};
   std::span<const StepResult> step_results = {};
+  // If true, a damaged order is in LockedRows::damaged and does not fail the transaction.
+  bool skips_damaged = false;
 };
 
 // Runs the transactions on the orders' rows. Thread-safe.

@@ -12,9 +12,17 @@
 #include "base/status.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_operations.h"
+#include "postgres/decode.h"
 #include "postgres/error.h"
 
 namespace bookstore::payment {
+
+BOOST_DESCRIBE_STRUCT(PaymentIntent, (),
+                      (id, amount, received_minor, refunded_minor, payment_method_id, decline_code))
+BOOST_DESCRIBE_STRUCT(ProviderOperation, (),
+                      (key, kind, outcome, reason, amount, closed, key_hash, created_ms, intent_id,
+                       attempt_id))
+
 namespace {
 
 // In the order of IntentStatus and of IntentResponse::Kind.
@@ -23,12 +31,13 @@ constexpr auto kIntentStatusNames = std::to_array<std::string_view>(
      "requires_capture", "succeeded", "canceled"});
 constexpr auto kHttpCodes = std::to_array<int64_t>({200, 402, 400, 500});
 
-#define SANDBOX_INTENTS                                                                  \
-  "SELECT id, key_hash, status, currency, amount_minor, received_minor, refunded_minor," \
-  " payment_method_id, decline_code FROM sandbox.intent "
-constexpr postgres::Statement kReadIntent{SANDBOX_INTENTS "WHERE id = $1"};
-constexpr postgres::Statement kLockIntents{SANDBOX_INTENTS
-                                           "WHERE id = ANY ($1::text[]) ORDER BY id FOR UPDATE"};
+constexpr postgres::Statement kReadIntent{
+    "SELECT id, status, currency, amount_minor, received_minor, refunded_minor,"
+    " payment_method_id, decline_code FROM sandbox.intent WHERE id = $1"};
+constexpr postgres::Statement kLockIntents{
+    "SELECT id, key_hash, status, currency, amount_minor, received_minor, refunded_minor,"
+    " payment_method_id, decline_code FROM sandbox.intent "
+    "WHERE id = ANY ($1::text[]) ORDER BY id FOR UPDATE"};
 constexpr postgres::Statement kReadResponses{
     "SELECT key, request, intent_id, http_code, code, status FROM sandbox.intent_request "
     "WHERE key = ANY ($1::text[])"};
@@ -80,15 +89,11 @@ absl::Status read_intent_status(std::string_view name, PaymentIntent& intent) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<PaymentIntent> intent_in(const postgres::Row& row) {
-  PaymentIntent intent{.id = row.text("id"),
-                       .amount = {row.text("currency"), row.int64("amount_minor")},
-                       .received_minor = row.int64("received_minor"),
-                       .refunded_minor = row.int64("refunded_minor"),
-                       .payment_method_id = row.text("payment_method_id"),
-                       .decline_code = row.text("decline_code"),
-                       .client_secret = sandbox_client_secret(row.text("id"))};
-  BOOKSTORE_RETURN_IF_ERROR(read_intent_status(row.raw("status"), intent));
+PaymentIntent intent_in(const postgres::Row& row) {
+  auto intent = postgres::as<PaymentIntent>(row);
+  intent.client_secret = sandbox_client_secret(intent.id);
+  if (!read_intent_status(row.raw("status"), intent).ok())
+    row.reject("status", "has an invalid value");
   return intent;
 }
 
@@ -98,6 +103,7 @@ struct KeyResponse {
   int64_t http_code = 0;
   std::string code, status;
 };
+BOOST_DESCRIBE_STRUCT(KeyResponse, (), (key, request, intent_id, http_code, code, status))
 
 absl::StatusOr<IntentResponse> replayed_response(const KeyResponse& stored, PaymentIntent intent) {
   IntentResponse response{.code = stored.code};
@@ -154,16 +160,19 @@ constexpr base::DurableWrite intent_write_of(IntentRequest request) {
                                             : base::DurableWrite::kCancel;
 }
 
-#define SANDBOX_COLUMNS                                                    \
-  "SELECT key, kind, outcome, reason, currency, amount_minor, intent_id, " \
-  "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "
-#define SANDBOX_OPERATIONS SANDBOX_COLUMNS "key_hash, '' AS attempt_id FROM sandbox.operation "
-constexpr postgres::Statement kNewestOperations{SANDBOX_OPERATIONS
-                                                "ORDER BY sequence DESC LIMIT $1"};
-constexpr postgres::Statement kOperationsAfter{
-    "(" SANDBOX_OPERATIONS "WHERE key > $1 ORDER BY key LIMIT $2) UNION ALL (" SANDBOX_COLUMNS
-    "'', attempt_id FROM sandbox.published_refunds WHERE key > $1 ORDER BY key LIMIT $2) "
-    "ORDER BY key LIMIT $2"};
+constexpr postgres::Statement kNewestOperations{R"(
+  SELECT key, kind, outcome, reason, currency, amount_minor, intent_id, created_at AS created,
+    outcome = 'closed' AS closed, key_hash, '' AS attempt_id
+  FROM sandbox.operation ORDER BY sequence DESC LIMIT $1)"};
+constexpr postgres::Statement kOperationsAfter{R"(
+  (SELECT key, kind, outcome, reason, currency, amount_minor, intent_id, created_at AS created,
+     outcome = 'closed' AS closed, key_hash, '' AS attempt_id
+   FROM sandbox.operation WHERE key > $1 ORDER BY key LIMIT $2)
+  UNION ALL
+  (SELECT key, kind, outcome, reason, currency, amount_minor, intent_id, created_at,
+     false, '', attempt_id
+   FROM sandbox.published_refunds WHERE key > $1 ORDER BY key LIMIT $2)
+  ORDER BY key LIMIT $2)"};
 
 absl::StatusOr<std::vector<ProviderOperation>> to_operations(
     const absl::StatusOr<postgres::Result>& rows) {
@@ -174,21 +183,7 @@ absl::StatusOr<std::vector<ProviderOperation>> to_operations(
         "apply the files in db/migrations that it lacks: ",
         rows.status().message()));
   }
-  if (!rows.ok()) return rows.status();
-  std::vector<ProviderOperation> operations;
-  for (const postgres::Row row : *rows) {
-    operations.push_back({.key = row.text("key"),
-                          .kind = row.text("kind"),
-                          .outcome = row.text("outcome"),
-                          .reason = row.text("reason"),
-                          .amount = {row.text("currency"), row.int64("amount_minor")},
-                          .closed = row.raw("outcome") == "closed",
-                          .key_hash = row.bytes("key_hash"),
-                          .created_ms = row.int64("created_ms"),
-                          .intent_id = row.text("intent_id"),
-                          .attempt_id = row.text("attempt_id")});
-  }
-  return operations;
+  return postgres::all<ProviderOperation>(rows);
 }
 
 }  // namespace
@@ -214,17 +209,13 @@ class SandboxProvider::Rows {
     const auto fault_key = [](const Request& request) { return fault_key_of(request.intent_id); };
     const size_t faults = reads.add(kReadFaults, {postgres::column(requests, fault_key)});
     BOOKSTORE_ASSIGN_OR_RETURN(const auto results, reads.run(transaction.deadline()));
-    for (const postgres::Row row : results[intents]) {
-      BOOKSTORE_ASSIGN_OR_RETURN(const PaymentIntent intent, intent_in(row));
-      intents_[intent.id] = {intent, row.bytes("key_hash")};
-    }
-    for (const postgres::Row row : results[responses]) {
-      responses_[row.text("key")] = {row.text("key"),       row.text("request"),
-                                     row.text("intent_id"), row.int64("http_code"),
-                                     row.text("code"),      row.text("status")};
-    }
-    for (const postgres::Row row : results[faults]) faults_.insert(row.text("authorisation"));
-    return absl::OkStatus();
+    BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(results[intents], [&](const postgres::Row& row) {
+      intents_[row.text("id")] = {intent_in(row), row.text("key_hash")};
+    }));
+    BOOKSTORE_ASSIGN_OR_RETURN(responses_, postgres::by_key<KeyResponse>(results[responses]));
+    return postgres::read_each(results[faults], [&](const postgres::Row& row) {
+      faults_.insert(row.text("authorisation"));
+    });
   }
 
   Reply apply(const Request& request) {
@@ -336,7 +327,7 @@ absl::StatusOr<PaymentIntent> SandboxProvider::read_intent(const std::string& id
       fault, call.deadline, [&](base::Deadline deadline) -> absl::StatusOr<PaymentIntent> {
         BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kReadIntent, {id}, deadline));
         if (rows.empty()) return absl::NotFoundError("sandbox: no such intent");
-        return intent_in(rows[0]);
+        return postgres::one(rows, intent_in);
       });
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::payment {
 namespace {
@@ -51,11 +52,8 @@ absl::Status timeout_error() {
   return absl::DeadlineExceededError("sandbox: request timed out");
 }
 
-FaultKind parse_fault_kind(std::string_view name) {
-  for (size_t i = 0; i < kKinds.size(); ++i) {
-    if (kKinds[i] == name) return static_cast<FaultKind>(i);
-  }
-  BOOKSTORE_CHECK(false, "unrecognised kind in sandbox.fault");
+TriggeredFault triggered_fault_in(const postgres::Row& row) {
+  return {static_cast<FaultKind>(postgres::index_in(row, "kind", kKinds)), row.int64("delay_ms")};
 }
 
 }  // namespace
@@ -75,13 +73,8 @@ absl::Status SandboxFaults::arm(const std::string& authorisation, std::span<cons
 
 absl::StatusOr<std::optional<TriggeredFault>> SandboxFaults::trigger(
     const std::string& authorisation, std::string_view step, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool_.query(kTrigger, {authorisation, step}, deadline));
-  std::optional<TriggeredFault> triggered;
-  if (!rows.empty()) {
-    triggered = TriggeredFault{parse_fault_kind(rows[0].raw("kind")), rows[0].int64("delay_ms")};
-  }
-  return triggered;
+  return postgres::maybe_one(pool_.query(kTrigger, {authorisation, step}, deadline),
+                             triggered_fault_in);
 }
 
 absl::Status SandboxFaults::disturb(

@@ -153,18 +153,20 @@ class PaymentSequences : public IntentFixture {
     std::vector<std::string> ids;
     for (const OrderCall& call : batch) ids.push_back(call.order_id);
     std::map<std::string, ModelRow> rows;
-    for (const auto row :
+    for (const auto& row :
          sql({"SELECT order_id, state, reason, fencing_token FROM payment.participant "
               "WHERE order_id = ANY ($1::text[])"},
-             {ids})) {
+             {ids})
+             .rows_or_die()) {
       rows[row.text("order_id")] = {parse_state(row.raw("state")).value_or(State::kNone),
                                     row.text("reason"),
                                     static_cast<uint64_t>(row.int64("fencing_token")),
                                     {}};
     }
-    for (const auto row : sql({"SELECT order_id, step, outcome FROM payment.ledger "
-                               "WHERE order_id = ANY ($1::text[])"},
-                              {ids})) {
+    for (const auto& row : sql({"SELECT order_id, step, outcome FROM payment.ledger "
+                                "WHERE order_id = ANY ($1::text[])"},
+                               {ids})
+                               .rows_or_die()) {
       rows[row.text("order_id")].ledger[row.text("step")] =
           parse_outcome(row.raw("outcome")).value_or(Outcome::kUnknown);
     }
@@ -274,11 +276,12 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
   expect_same_operations(model_provider);
   stop();
   // Only committed orders may be captured, and no aborted order may have an open intent.
-  for (const auto row : sql({"SELECT name, subject, found FROM payment.published_audit "
-                             "UNION ALL SELECT state, order_id, status FROM payment.participant "
-                             "JOIN sandbox.intent USING (order_id) WHERE state <> 'committing' "
-                             "AND ((state = 'committed') <> (status = 'succeeded') "
-                             "OR (state = 'aborted' AND status <> 'canceled'))"})) {
+  for (const auto& row : sql({"SELECT name, subject, found FROM payment.published_audit "
+                              "UNION ALL SELECT state, order_id, status FROM payment.participant "
+                              "JOIN sandbox.intent USING (order_id) WHERE state <> 'committing' "
+                              "AND ((state = 'committed') <> (status = 'succeeded') "
+                              "OR (state = 'aborted' AND status <> 'canceled'))"})
+                             .rows_or_die()) {
     ADD_FAILURE() << row.text("name") << " " << row.text("subject") << " " << row.text("found");
   }
   // Checks coverage: sequences ended in every state, and every result code

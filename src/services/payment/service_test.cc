@@ -87,7 +87,7 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
 TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
   const std::string order = place_held().order_id;
   const std::string key_hash =
-      sql({"SELECT sha256($1::text::bytea) AS hash"}, {order})[0].bytes("hash");
+      sql({"SELECT sha256($1::text::bytea) AS hash"}, {order}).row_or_die().text("hash");
 
   wire::ListProviderOperationsRequest request;
   auto page =

@@ -7,10 +7,14 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "causality/history.h"
+#include "postgres/decode.h"
 #include "telemetry/span.h"
 #include "transaction_verification/card.h"
 
 namespace bookstore::payment {
+
+BOOST_DESCRIBE_STRUCT(TokeniseReply, (), (token, decline_code, brand, last4))
+
 namespace {
 
 using postgres::Bytes;
@@ -30,7 +34,8 @@ constexpr size_t kPaymentMethodIdMax = 255;
 constexpr Statement kRowExists{
     "SELECT FROM payment.vault WHERE order_id = $1 AND attempt = $2 AND restart = $3"};
 constexpr Statement kFindEpoch{
-    "SELECT token, decline_code, brand, last4, clock FROM payment.vault "
+    "SELECT order_id, token, coalesce(decline_code, '') AS decline_code, brand, last4, clock "
+    "FROM payment.vault "
     "WHERE order_id = $1 AND attempt = $2 AND restart = $3 FOR UPDATE"};
 constexpr Statement kSaveClock{
     "UPDATE payment.vault SET clock = $3 WHERE order_id = $1 AND token = $2"};
@@ -180,17 +185,12 @@ absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const Call
         found.reset();
         BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kFindEpoch, epoch));
         if (rows.empty()) return absl::OkStatus();
-        const Row row = rows[0];
-        const auto stored = causality::VectorClock::decode(row.bytes("clock"));
-        if (!stored)
-          return absl::DataLossError("payment.vault has a corrupt vector clock for this order");
-        found = TokeniseReply{.token = row.text("token"),
-                              .decline_code = row.maybe_text("decline_code").value_or(""),
-                              .brand = row.text("brand"),
-                              .last4 = row.text("last4"),
-                              .clock = {},
-                              .events = {}};
-        record_events(host_, call.method, *stored, call.clock, *found);
+        causality::VectorClock stored;
+        BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(rows, [&](const Row& row) {
+          found = postgres::as<TokeniseReply>(row);
+          stored = postgres::parsed(row, "clock", causality::VectorClock::decode);
+        }));
+        record_events(host_, call.method, stored, call.clock, *found);
         const Param clock = Bytes{found->clock.encode()};
         return transaction.query(kSaveClock, {call.order_id, found->token, clock}).status();
       });
@@ -217,7 +217,8 @@ absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* con
                   deadline));
   BOOKSTORE_CRASH_AFTER(kVault);
   std::set<std::string> inserted;
-  for (const Row& row : rows) inserted.insert(row.text("token"));
+  BOOKSTORE_RETURN_IF_ERROR(
+      postgres::read_each(rows, [&](const Row& row) { inserted.insert(row.text("token")); }));
   std::vector<bool> is_new;
   for (const NewCard* card : cards) is_new.push_back(inserted.contains(card->token));
   return is_new;

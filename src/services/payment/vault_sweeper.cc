@@ -2,9 +2,13 @@
 
 #include "base/crash_point.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
+
+BOOST_DESCRIBE_STRUCT(VaultSweeper::SweepResult, (), (ended, unreferenced))
+
 namespace {
 
 constexpr base::DurationMs kSweepTimeoutMs = 10'000;
@@ -27,8 +31,8 @@ constexpr postgres::Statement kSweep{
     "deleted AS (DELETE FROM payment.vault"
     "  WHERE order_id = ANY (ARRAY(SELECT order_id FROM expired))"
     "  AND token = ANY (ARRAY(SELECT token FROM expired))) "
-    "SELECT count(*) FILTER (WHERE ended) AS ended, count(*) FILTER (WHERE NOT ended) AS unnamed "
-    "FROM expired"};
+    "SELECT count(*) FILTER (WHERE ended) AS ended, "
+    "count(*) FILTER (WHERE NOT ended) AS unreferenced FROM expired"};
 
 telemetry::Counter& removed_cards(telemetry::Registry& metrics, const char* reason) {
   return metrics.counter("bookstore_payment_vault_removed_total", "Cards deleted from the vault",
@@ -60,14 +64,14 @@ absl::StatusOr<VaultSweeper::SweepResult> VaultSweeper::sweep(base::Deadline dea
         const auto rows,
         pool_.query(kSweep, {static_cast<double>(config_.unreferenced_ttl_ms), config_.rows_max},
                     deadline));
-    const int64_t ended = rows[0].int64("ended");
-    const int64_t unreferenced = rows[0].int64("unnamed");
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto deleted, postgres::one<SweepResult>(rows));
+    const auto [ended, unreferenced] = deleted;
     if (ended > 0) BOOKSTORE_CRASH_AFTER(kVaultSweep);
-    all.ended += static_cast<uint64_t>(ended);
-    all.unreferenced += static_cast<uint64_t>(unreferenced);
-    ended_.increment(static_cast<uint64_t>(ended));
-    unreferenced_.increment(static_cast<uint64_t>(unreferenced));
-    if (ended + unreferenced < config_.rows_max || task_.stop_requested()) return all;
+    all.ended += ended;
+    all.unreferenced += unreferenced;
+    ended_.increment(ended);
+    unreferenced_.increment(unreferenced);
+    if (std::cmp_less(ended + unreferenced, config_.rows_max) || task_.stop_requested()) return all;
   }
 }
 

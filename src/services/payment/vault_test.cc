@@ -47,7 +47,7 @@ TEST_F(VaultTest, StoresOnlyProviderTokenBrandLastFourDigitsAndExpiry) {
   const auto rows = sql(
       {"SELECT (to_jsonb(v) - '{token,order_id,attempt,restart,clock,created_at,payment_method_id}'"
        "::text[])::text AS card FROM payment.vault v WHERE payment_method_id IS NOT NULL"});
-  EXPECT_EQ(rows[0].text("card"),
+  EXPECT_EQ(rows.row_or_die().text("card"),
             R"({"brand": "visa", "last4": "4242", "provider": "sandbox", )"
             R"("expiry_year": 2040, "decline_code": null, "expiry_month": 12})");
 }
@@ -57,7 +57,7 @@ TEST_F(VaultTest, StoresNoPlaintextCardData) {
   tokenise(new_order(), "4000000000000127");
   for (const char* table : {"payment.vault", "sandbox.operation", "payment.ledger"}) {
     const auto rows = sql({absl::StrCat("SELECT t::text AS row FROM ", table, " t")});
-    for (const auto row : rows) {
+    for (const auto& row : rows.rows_or_die()) {
       EXPECT_THAT(row.text("row"), Not(HasSubstr(kNumber)));
       EXPECT_THAT(row.text("row"), Not(HasSubstr("4000000000000127")));
       EXPECT_THAT(row.text("row"), Not(HasSubstr("987\"")));
@@ -72,7 +72,7 @@ TEST_F(VaultTest, DeclineIsReturnedAndStored) {
   EXPECT_EQ(declined.decline_code, "incorrect_cvc");
   EXPECT_EQ(declined.token, "");
   EXPECT_EQ(tokenise(order, "4000000000000127").decline_code, "incorrect_cvc");
-  EXPECT_EQ(sql({"SELECT count(*) AS n FROM payment.vault"})[0].int64("n"), 1);
+  EXPECT_EQ(sql({"SELECT count(*) AS n FROM payment.vault"}).row_or_die().int64("n"), 1);
 }
 
 TEST_F(VaultTest, RetryReturnsSameTokenAndContinuesClock) {

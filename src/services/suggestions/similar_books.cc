@@ -1,6 +1,7 @@
 #include "suggestions/similar_books.h"
 
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "suggestions/ranking/audience.h"
 #include "suggestions/ranking/similar.h"
 #include "suggestions/vectors/store.h"
@@ -46,8 +47,10 @@ absl::StatusOr<std::vector<Suggestion>> similar_books(const Book& book,
       connection.query(kBySubjects, {subjects, excluded, kSubjectMatchesMax, kBySubjectsMax},
                        deadline));
   if (rows.empty()) return suggestions;
-  for (const postgres::Row& row : rows)
-    candidates.push_back({read_book(row), row.int64("free"), {}});
+  const auto matching = postgres::undamaged<Candidate>(rows, [](const postgres::Row& row) {
+    return Candidate{read_book(row), row.int64("free"), {}};
+  });
+  candidates.insert(candidates.end(), matching.begin(), matching.end());
   return rank_similar(book, candidates, limit, unrelated_cosine);
 }
 

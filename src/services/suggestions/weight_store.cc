@@ -2,18 +2,24 @@
 
 #include "base/status.h"
 #include "json/json.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 
 namespace bookstore::suggestions {
 namespace {
 
 constexpr postgres::Statement kLoadWeights{
-    "SELECT document, source, (extract(epoch FROM stored_at) * 1000)::bigint AS stored_at_ms "
-    "FROM suggestions.ranking_weights"};
+    "SELECT document, source, stored_at FROM suggestions.ranking_weights"};
 constexpr postgres::Statement kStoreWeights{
     "INSERT INTO suggestions.ranking_weights (document, source) VALUES ($1, $2) "
     "ON CONFLICT (only_row) DO UPDATE SET document = $1, source = $2, stored_at = now()"};
 constexpr postgres::Statement kResetWeights{"DELETE FROM suggestions.ranking_weights"};
+
+struct WeightsRow {
+  std::string document, source;
+  base::WallMs stored_at_ms = 0;
+};
+BOOST_DESCRIBE_STRUCT(WeightsRow, (), (document, source, stored_at_ms))
 
 }  // namespace
 
@@ -21,13 +27,14 @@ absl::StatusOr<std::optional<StoredWeights>> load_weights(postgres::Pool& pool,
                                                           base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kLoadWeights, {}, deadline));
   if (rows.empty()) return std::nullopt;
-  const auto weights = parse_weights(rows[0].raw("document"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto row, postgres::one<WeightsRow>(rows));
+  const auto weights = parse_weights(row.document);
   if (!weights.ok()) {
     return base::annotate(weights.status(),
                           "the stored weights are invalid ('suggestions weights reset' deletes "
                           "them)");
   }
-  return StoredWeights{*weights, rows[0].text("source"), rows[0].int64("stored_at_ms")};
+  return StoredWeights{*weights, row.source, row.stored_at_ms};
 }
 
 absl::Status store_weights(postgres::Pool& pool, const Weights& weights, const std::string& source,
@@ -44,7 +51,7 @@ size_t ActiveWeights::add_query(postgres::Batch& batch) {
 }
 
 Weights ActiveWeights::update(const postgres::Result& rows) {
-  const auto document = rows.empty() ? std::nullopt : std::optional(rows[0].text("document"));
+  const auto document = postgres::maybe_one<std::string>(rows).value_or(std::nullopt);
   const std::lock_guard lock(mutex_);
   if (document == document_) return weights_;
   document_ = document;

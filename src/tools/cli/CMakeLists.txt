@@ -15,7 +15,7 @@ bookstore_test(NAME reconcile_core_test LABELS fast pure DEPS reconcile_core
 
 bookstore_library(NAME cli LAYER 7
   HDRS common_options.h deploy/deploy_commands.h operators/operator_commands.h operators/record_command.h
-       admin_client.h audit/audit.h audit/executor_check.h audit/provider_ledger.h audit/refund_queries.h cluster/breaker_text.h cluster/breakers_command.h errors.h audit/causality_check.h local/certificates_command.h local/keys_command.h cli.h cluster/cluster_command.h command_summary.h commands.h ctl.h cluster/cluster_options.h
+       admin_client.h audit/audit.h audit/damaged_orders.h audit/executor_check.h audit/provider_ledger.h audit/refund_queries.h cluster/breaker_text.h cluster/breakers_command.h errors.h audit/causality_check.h local/certificates_command.h local/keys_command.h cli.h cluster/cluster_command.h command_summary.h commands.h ctl.h cluster/cluster_options.h
        demo/demo.h catalogue/embed_command.h catalogue/embed_jsonl.h orders/override_periods.h catalogue/import_options.h catalogue/import_report_text.h orders/order_trace.h orders/order_text.h orders/orders_command.h orders/customers_command.h demo/shop_client.h
        orders/timeline_diagram.h orders/event_descriptions.h local/readiness_text.h local/settings_command.h local/up_options.h
        demo/fault_server.h demo/demo_load.h
@@ -26,7 +26,7 @@ bookstore_library(NAME cli LAYER 7
        fraud/admin_commands.h
   SRCS common_options.cc deploy/idle_command.cc deploy/migrate_command.cc deploy/secrets_command.cc demo/smoke.cc
        operators/audit_log_command.cc operators/record_command.cc operators/tokens_command.cc
-       admin_client.cc audit/audit.cc audit/executor_check.cc audit/provider_ledger.cc audit/audit_command.cc cluster/breaker_text.cc cluster/breakers_command.cc errors.cc audit/causality_check.cc local/certificates_command.cc local/keys_command.cc cli.cc cluster/cluster_command.cc ctl.cc
+       admin_client.cc audit/audit.cc audit/damaged_orders.cc audit/executor_check.cc audit/provider_ledger.cc audit/audit_command.cc cluster/breaker_text.cc cluster/breakers_command.cc errors.cc audit/causality_check.cc local/certificates_command.cc local/keys_command.cc cli.cc cluster/cluster_command.cc ctl.cc
        cluster/cluster_options.cc demo/demo.cc catalogue/embed_command.cc catalogue/embed_jsonl.cc orders/override_periods.cc catalogue/import_command.cc catalogue/import_options.cc
        catalogue/import_report_text.cc catalogue/export_command.cc
        local/logs_command.cc orders/order_trace.cc orders/order_text.cc orders/orders_command.cc orders/customers_command.cc demo/fault_server.cc demo/demo_load.cc demo/shop_client.cc orders/timeline_diagram.cc
@@ -39,7 +39,7 @@ bookstore_library(NAME cli LAYER 7
        recovery/reconcile_procedure.cc recovery/reconcile_store.cc
        fraud/admin_commands.cc
        "${CMAKE_CURRENT_BINARY_DIR}/command_summary.cc"
-  DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record configuration contracts crypto embedding embedding_core executor_client failure_policy_file http operators operators_core orders_core platform rpc
+  DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record configuration contracts crypto embedding embedding_core executor_client failure_policy_file fulfilment http operators operators_core orders orders_core platform rpc
        fraud_detection_core fraud_detection_evaluation fraud_detection_learning fraud_store learning
        payment_core postgres process reconcile_core shop_core shop_settings suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core documents_core
   EXTERNAL absl cli11 threads)

@@ -179,12 +179,12 @@ class RunnerTest : public testing::Test {
     const auto rows = sql("SELECT order_id FROM orders.orders");
     EXPECT_EQ(rows.rows(), 1u);
     if (rows.rows() != 1) return {};
-    const auto order = platform_->orders.read({rows[0].text("order_id")}, deadline());
+    const auto order = platform_->orders.read({rows.row_or_die().text("order_id")}, deadline());
     EXPECT_TRUE(order.ok()) << order.status();
     return order.value_or(orders::Order{});
   }
   static int64_t count(const std::string& table) {
-    return sql("SELECT count(*) AS n FROM " + table)[0].int64("n");
+    return sql("SELECT count(*) AS n FROM " + table).row_or_die().int64("n");
   }
   void set(const std::function<void(FakeServices::Handlers&)>& change) {
     platform_->services.set(change);

@@ -46,14 +46,15 @@ class InventoryFixture : public ::testing::Test {
   }
   // Imports stock counts and returns the number of books whose stock was adjusted.
   int64_t import(const std::vector<std::string>& books, const std::vector<int64_t>& quantities) {
-    return sql({"SELECT count(*) AS n FROM inventory.import_stock($1, $2)"}, {books, quantities})[0]
+    return sql({"SELECT count(*) AS n FROM inventory.import_stock($1, $2)"}, {books, quantities})
+        .row_or_die()
         .int64("n");
   }
   StockRow stock(const std::string& book) {
     const auto result =
         sql({"SELECT initial, held, sold, free FROM inventory.stock WHERE book_id = $1"}, {book});
-    return {result[0].int64("initial"), result[0].int64("held"), result[0].int64("sold"),
-            result[0].int64("free")};
+    return {result.row_or_die().int64("initial"), result.row_or_die().int64("held"),
+            result.row_or_die().int64("sold"), result.row_or_die().int64("free")};
   }
   std::string new_order() { return base::make_order_id(clock_, random_).value; }
 

@@ -26,7 +26,7 @@ class ApiTest : public ::testing::Test {
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     sql(postgres::delete_rows_sql("orders.orders, orders.event, catalogue.book, inventory.stock"));
-    started_at_ = sql("SELECT clock_timestamp()::text AS at")[0].text("at");
+    started_at_ = sql("SELECT clock_timestamp()::text AS at").row_or_die().text("at");
     platform_.emplace(TestDatabase::shared().conninfo(), clock_);
     put({book("dune", "Dune", "Frank Herbert", 1'299)});
   }

@@ -35,10 +35,10 @@ class BuyerTest : public ApiTest {
                 {{"Authorization", purchase.authorization}}, body);
   }
   static fulfilment::Target target_of(const Purchase& purchase) {
-    return {
-        {purchase.id},
-        sql("SELECT revision FROM orders.orders WHERE order_id = '" + purchase.id + "'")[0].int64(
-            "revision")};
+    return {{purchase.id},
+            sql("SELECT revision FROM orders.orders WHERE order_id = '" + purchase.id + "'")
+                .row_or_die()
+                .int64("revision")};
   }
   void ship_one_copy(const Purchase& purchase) {
     const auto outcome = fulfilment::ship(
@@ -48,7 +48,7 @@ class BuyerTest : public ApiTest {
     ASSERT_TRUE(outcome.ok() && !outcome->rejection) << outcome.status();
   }
   static int64_t count_rows(const std::string& source) {
-    return sql("SELECT count(*) FROM " + source)[0].int64("count");
+    return sql("SELECT count(*) FROM " + source).row_or_die().int64("count");
   }
 
   Purchase ada_;

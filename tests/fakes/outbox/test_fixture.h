@@ -35,7 +35,7 @@ class OutboxTest : public orders::OrdersStore {
   // Returns the values of the first column of `query`.
   static std::vector<std::string> texts(const std::string& query) {
     const std::string array = "SELECT ARRAY(" + query + ")::text[] AS texts";
-    return pool().query({array}, {}, deadline()).value()[0].texts("texts");
+    return pool().query({array}, {}, deadline()).value().row_or_die().texts("texts");
   }
 
   base::OrderId order_;

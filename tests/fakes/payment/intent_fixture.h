@@ -98,14 +98,15 @@ class IntentFixture : public PaymentFixture {
   std::string row_column(const AuthoriseCall& order, std::string_view column) {
     const auto rows =
         sql({"SELECT * FROM payment.participant WHERE order_id = $1"}, {order.order_id});
-    return rows.empty() ? "" : rows[0].maybe_text(column).value_or("");
+    return rows.empty() ? "" : rows.row_or_die().maybe_text(column).value_or("");
   }
   // Returns the order's ledger entries, such as "authorise approved, capture unknown".
   std::string ledger_of(const AuthoriseCall& order) {
     return sql({"SELECT coalesce(string_agg(step || ' ' || outcome, ', ' ORDER BY step), '') AS "
                 "all "
                 "FROM payment.ledger WHERE order_id = $1"},
-               {order.order_id})[0]
+               {order.order_id})
+        .row_or_die()
         .text("all");
   }
 
@@ -113,7 +114,8 @@ class IntentFixture : public PaymentFixture {
   std::string provider_ledger(const auto& order) {
     return sql({"SELECT coalesce(string_agg(kind || ' ' || outcome, '; ' ORDER BY key), '') AS all "
                 "FROM sandbox.published_ledger WHERE starts_with(key, $1)"},
-               {std::string(order.order_id)})[0]
+               {std::string(order.order_id)})
+        .row_or_die()
         .text("all");
   }
 

@@ -130,7 +130,7 @@ int64_t rows_read(Pool& pool) {
                   " + (SELECT sum(seq_tup_read) FROM pg_stat_user_tables)::bigint AS n"},
                  {}, deadline);
   BOOKSTORE_CHECK(read.ok(), base::describe(read.status()));
-  return (*read)[0].int64("n");
+  return read->row_or_die().int64("n");
 }
 
 TestDatabase::~TestDatabase() {

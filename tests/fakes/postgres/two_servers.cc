@@ -172,7 +172,7 @@ absl::Status TwoServers::wait_for_synchronous_standby(int server) const {
   for (const base::Deadline by = deadline(); !by.passed(clock_);
        poll(nullptr, 0, kPollIntervalMs)) {
     BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection->query(kConfirmed, {}, by));
-    if (rows[0].int64("standbys") > 0) return absl::OkStatus();
+    if (rows.row_or_die().int64("standbys") > 0) return absl::OkStatus();
   }
   return absl::DeadlineExceededError("no synchronous standby");
 }

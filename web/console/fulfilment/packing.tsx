@@ -69,7 +69,7 @@ function PrintLinks({ ids, selected }: { ids: string[]; selected: boolean }) {
 }
 
 export function Packing() {
-  const { page, error, reload, loadMore } = usePages<PackingList>('/admin/v1/packing?limit=50', 'orders');
+  const { page, error, reload, loadMore } = usePages<PackingList>('/admin/v1/packing?limit=50', ['orders', 'damaged']);
   const { report, outcome } = useOutcome(reload);
   const [marked, setMarked] = useState<string[]>([]);
   const shippable = page?.orders.filter(({ blocked }) => !blocked).map(({ id }) => id) ?? [];
@@ -79,7 +79,8 @@ export function Packing() {
       <h1>Orders to pack</h1>
       <p>Express orders come first, then the oldest.</p>
       <NeedsScope scope="orders" task="Recording a shipment">{outcome}</NeedsScope>
-      {page?.orders.length === 0 && <p className="notice">There is nothing to pack.</p>}
+      {page?.damaged.map((id) => <p key={id} className="notice">Order <code>{id}</code> cannot be packed, because its stored data is damaged.</p>)}
+      {page?.orders.length === 0 && page.damaged.length === 0 && <p className="notice">There is nothing to pack.</p>}
       {shippable.length > 0 && <div className="actions">
         <Checkbox checked={selected.length === shippable.length} onChange={(all) => setMarked(all ? shippable : [])}>Select all</Checkbox>
         <PrintLinks ids={selected.length > 0 ? selected : shippable} selected={selected.length > 0} />

@@ -16,12 +16,12 @@ const STATES: Record<Schema<'OrderState'>, string> = {
   canceled: 'Canceled', received: 'Received', submitting: 'Submitting', accepted: 'Accepted', executing: 'Executing',
 };
 
-const Row = ({ order: { id, created_at, customer_name, status, fulfilment, total } }: { order: Schema<'ListedOrder'> }) => (
+const Row = ({ order: { id, created_at, customer_name, status, fulfilment, total, damage } }: { order: Schema<'ListedOrder'> }) => (
   <tr>
     <th scope="row"><Link href={`/console/orders/${id}`}>{shortId(id)}</Link></th>
     <td className="nowrap">{date(created_at)}</td>
     <td className="wrap"><bdi>{customer_name || 'Anonymised'}</bdi></td>
-    <td>{STATES[status]}</td>
+    <td>{STATES[status]}{damage && <strong title={damage}> (damaged)</strong>}</td>
     <td>{status === 'completed' && fulfilment && FULFILMENT_STATUSES[fulfilment]}</td>
     <td className="number">{money(total)}</td>
   </tr>

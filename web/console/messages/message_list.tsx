@@ -75,7 +75,7 @@ export function MessageItems({ list: { page, error, reload, loadMore }, empty }:
 const DISPATCH_MS = 2000;  // A message is created shortly after the change that causes it.
 
 export function OrderMessages({ orderId, version }: { orderId: string; version: number }) {
-  const list = usePages<MessageList>(`${MESSAGES}?order_id=${orderId}`, 'messages');
+  const list = usePages<MessageList>(`${MESSAGES}?order_id=${orderId}`, ['messages']);
   useEffect(() => {
     const timer = setTimeout(list.reload, DISPATCH_MS);
     return () => clearTimeout(timer);

@@ -5,6 +5,7 @@
 #include "base/status.h"
 #include "catalogue/store.h"
 #include "catalogue/tables/table_source.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -34,20 +35,20 @@ absl::StatusOr<uint64_t> export_catalogue(
       auto snapshot,
       postgres::Transaction::begin(*connection, deadline,
                                    {.isolation = postgres::Isolation::kRepeatableRead}));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto counted, snapshot.query(kCountExported));
-  const auto total = static_cast<uint64_t>(counted[0].int64("books"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto total,
+                             postgres::one<uint64_t>(snapshot.query(kCountExported)));
   BOOKSTORE_RETURN_IF_ERROR(write(export_header()));
   uint64_t done = 0;
   for (std::string last_id;;) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, snapshot.query(export_page_statement(), {last_id}));
     if (rows.empty()) return done;
     std::string text;
-    for (const postgres::Row row : rows) {
+    BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
       const Book book = Store::read_book(row).book;
       text += export_record(book, row.int64("exported_stock"),
                             row.maybe_text("exported_url").value_or(""));
       last_id = book.id;
-    }
+    }));
     BOOKSTORE_RETURN_IF_ERROR(write(text));
     done += rows.rows();
     if (progress) progress({"export", done, total, pool.clock().steady_ms() - started_ms});

@@ -39,7 +39,7 @@ class ImportTest : public testing::Test {
     sql_ = sql;
     const auto result = database_->pool().query({sql_}, {}, database_->deadline());
     EXPECT_TRUE(result.ok()) << result.status();
-    return result.ok() && !result->empty() ? (*result)[0].int64("n") : -1;
+    return result.ok() && !result->empty() ? result->row_or_die().int64("n") : -1;
   }
   int64_t free() { return query_int("SELECT free AS n FROM inventory.stock WHERE book_id = 'a'"); }
   int64_t audit_violations() {

@@ -75,7 +75,7 @@ class CatalogueFiles : public testing::Test {
     const auto rows = query(
         "SELECT concat_ws(' ', book_id, price_minor, free) AS line FROM catalogue.book "
         "JOIN inventory.stock USING (book_id) ORDER BY book_id");
-    for (const postgres::Row row : rows) lines.push_back(row.text("line"));
+    for (const postgres::Row& row : rows.rows_or_die()) lines.push_back(row.text("line"));
     return lines;
   }
   static std::string exported() {
@@ -112,8 +112,8 @@ TEST_F(CatalogueFiles, AddedOfferTakesOnlyMissingBibliographicFieldsFromItsIsbn)
       "SELECT concat_ws('|', title, series, volume, description, condition, condition_note, "
       "barcodes, price_minor) AS line FROM catalogue.book WHERE book_id > 'o' ORDER BY book_id");
   ASSERT_EQ(rows.rows(), 2u);
-  EXPECT_EQ(rows[0].text("line"), "Old Kites|Skies|2|On kites.|good||{}|800");
-  EXPECT_EQ(rows[1].text("line"), "Knots|Ropes|5||new||{}|900");
+  EXPECT_EQ(rows.row_or_die().text("line"), "Old Kites|Skies|2|On kites.|good||{}|800");
+  EXPECT_EQ(rows.row_or_die(1).text("line"), "Knots|Ropes|5||new||{}|900");
 }
 
 TEST_F(CatalogueFiles, FeedAppliesRepeatsInOrderAndKeepsStockAndUsedCopies) {
@@ -276,10 +276,12 @@ TEST_F(CatalogueFiles, LiveModeLeavesOnlyStockThatTheOwnerCounted) {
       "bk_0003,,,7.00,4\nown,Atlas,,8.00,2\n");
   EXPECT_THAT(withdraw(), testing::ContainsRegex("removed 337, .* of 1 .* kept 1 "));
   EXPECT_THAT(query("SELECT array_agg(book_id || ' ' || free ORDER BY book_id) AS books "
-                    "FROM catalogue.book JOIN inventory.stock USING (book_id)")[0]
+                    "FROM catalogue.book JOIN inventory.stock USING (book_id)")
+                  .row_or_die()
                   .texts("books"),
               ElementsAre("bk_0001 193", "bk_0002 0", "bk_0003 4", "own 2"));
-  EXPECT_EQ(query("SELECT count(*) FROM inventory.stock WHERE free > 0")[0].int64("count"), 3);
+  EXPECT_EQ(
+      query("SELECT count(*) FROM inventory.stock WHERE free > 0").row_or_die().int64("count"), 3);
   EXPECT_EQ(withdraw(), "");
   clear();
   EXPECT_EQ(load_samples(*open_sample_table(), database().pool()).value(), 0);

@@ -7,6 +7,7 @@
 #include "catalogue/import/book_validation.h"
 #include "catalogue/import/import_batch.h"
 #include "catalogue/import/printable.h"
+#include "postgres/decode.h"
 #include "postgres/transaction.h"
 
 namespace bookstore::catalogue {
@@ -83,8 +84,9 @@ class Importer {
         const auto rows,
         pool_.query(kSoldBefore, {*state_.options.counted_at_ms}, after(kWholeCatalogueTimeoutMs)));
     auto& sold_before = state_.sold_before.emplace();
-    for (const postgres::Row row : rows) sold_before[row.text("book_id")] = row.int64("sold");
-    return absl::OkStatus();
+    return postgres::read_each(rows, [&](const postgres::Row& row) {
+      sold_before[row.text("book_id")] = row.int64("sold");
+    });
   }
 
   absl::Status add(SourceRecord record) {
@@ -137,16 +139,17 @@ class Importer {
   }
 
   absl::StatusOr<int64_t> remove_missing(postgres::Transaction& transaction) const {
-    std::vector<std::string> imported, missing;
+    std::vector<std::string> imported;
     for (const auto& [id, line] : state_.imported) imported.push_back(id);
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto found,
         transaction.query(kFindMissing, {imported, skipped_names_, state_.options.supplier_feed}));
-    for (const postgres::Row row : found) missing.push_back(row.text("book_id"));
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kRemoveBooks, {missing}));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto missing, postgres::all<std::string>(found));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto removed,
+                               postgres::one<int64_t>(transaction.query(kRemoveBooks, {missing})));
     // A dry run has rolled back the withdrawals, so those books are missing too.
     const int64_t counted = state_.options.dry_run ? report_.withdrawn : 0;
-    return std::max<int64_t>(0, rows[0].int64("removed") - counted);
+    return std::max<int64_t>(0, removed - counted);
   }
 
   ImportState state_;
@@ -209,7 +212,8 @@ absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& poo
                                  base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows, pool.query(kRemoveBooks, {std::vector<std::string>{book_id}}, deadline));
-  return rows[0].int64("removed") > 0;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto removed, postgres::one<int64_t>(rows));
+  return removed > 0;
 }
 
 }  // namespace bookstore::catalogue

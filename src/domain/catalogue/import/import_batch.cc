@@ -7,6 +7,7 @@
 #include "base/status.h"
 #include "catalogue/import/book_merge.h"
 #include "catalogue/import/offer_match.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -35,6 +36,7 @@ struct StoredCount {
   int64_t listed = 0;  // The count of the previous import.
   bool newer = false;  // It is more recent than the count in this file.
 };
+BOOST_DESCRIBE_STRUCT(StoredCount, (), (free, listed, newer))
 
 // Fills the bibliographic fields that the row of an added offer lacks from another offer of its
 // ISBN, preferably one in new condition.
@@ -76,8 +78,8 @@ class ImportBatch {
     for (const SourceRecord& record : records) apply(record);
     if (!withdrawn_.empty()) {
       const std::vector<std::string> ids(withdrawn_.begin(), withdrawn_.end());
-      BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction_.query(kRemoveBooks, {ids}));
-      report_.withdrawn = rows[0].int64("removed");
+      BOOKSTORE_ASSIGN_OR_RETURN(report_.withdrawn,
+                                 postgres::one<int64_t>(transaction_.query(kRemoveBooks, {ids})));
     }
     if (!accepted_.empty()) {
       BOOKSTORE_RETURN_IF_ERROR(write_books());
@@ -110,8 +112,7 @@ class ImportBatch {
     }
     BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                                transaction_.query(kStoredCounts, {ids, options_.counted_at_ms}));
-    for (const postgres::Row row : rows)
-      counts_[row.text("book_id")] = {row.int64("free"), row.int64("listed"), row.boolean("newer")};
+    BOOKSTORE_ASSIGN_OR_RETURN(counts_, postgres::by_key<StoredCount>(rows));
     return absl::OkStatus();
   }
 
@@ -277,11 +278,10 @@ class ImportBatch {
         const auto counted,
         transaction_.query(kImportStock,
                            {ids, counts, before, options_.counted_at_ms, options_.recount}));
-    for (const postgres::Row row : counted) {
+    return postgres::read_each(counted, [&](const postgres::Row& row) {
       if (const auto free_before = row.maybe_int64("free_before"))
         report_.recounts.add({row.text("book_id"), *free_before, row.int64("free_after")});
-    }
-    return absl::OkStatus();
+    });
   }
 
   // Queues cover URLs for the background fetcher (src/domain/covers).

@@ -8,6 +8,7 @@
 #include "catalogue/import/book_validation.h"
 #include "catalogue/import/import.h"
 #include "catalogue/import/import_batch.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -69,11 +70,11 @@ absl::StatusOr<std::string> withdraw_stored_samples(postgres::Transaction& trans
   BOOKSTORE_ASSIGN_OR_RETURN(const auto stored, find_stored_samples(transaction, rows));
   if (stored.empty()) return std::string();
   std::vector<std::string> uncounted, unchanged;
-  for (const postgres::Row row : stored) {
-    if (row.boolean("counted")) continue;
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(stored, [&](const postgres::Row& row) {
+    if (row.boolean("counted")) return;
     uncounted.push_back(row.text("book_id"));
     if (!row.boolean("edited")) unchanged.push_back(uncounted.back());
-  }
+  }));
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kRemoveBooks, {unchanged}).status());
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kClearSampleStock, {uncounted}).status());
   return absl::StrCat(

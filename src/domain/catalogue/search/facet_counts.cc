@@ -10,6 +10,7 @@
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/search/filter_sql.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -74,9 +75,10 @@ FacetCounts::CountsByValue<std::string> by_descending_count(
 
 // Derives the total and two facets from one scan. `rows` are the counts by binding and condition,
 // without the filters on those two.
-void count_forms(const postgres::Result& rows, const Filters& filters, FacetCounts& counts) {
+absl::Status count_forms(const postgres::Result& rows, const Filters& filters,
+                         FacetCounts& counts) {
   std::map<std::string, int64_t> bindings, conditions;
-  for (const postgres::Row& row : rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     const std::string binding = row.text("binding"), grade = row.text("condition");
     const std::string condition = grade == "new" ? "new" : "used";
     const bool has_binding = !filters.binding || name_of(*filters.binding) == binding;
@@ -86,9 +88,10 @@ void count_forms(const postgres::Result& rows, const Filters& filters, FacetCoun
     if (has_condition && !binding.empty()) bindings[binding] += books;
     if (has_binding) conditions[condition] += books;
     if (has_binding && has_condition) counts.total += books;
-  }
+  }));
   counts.bindings = by_descending_count(bindings);
   counts.conditions = by_descending_count(conditions);
+  return absl::OkStatus();
 }
 
 absl::StatusOr<FacetCounts> count_with(postgres::Pool& pool, const CountStatements& statements,
@@ -115,14 +118,16 @@ absl::StatusOr<FacetCounts> count_with(postgres::Pool& pool, const CountStatemen
       add(statements.total, modified(filters, [](Filters& set) { set.in_stock = true; }));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   FacetCounts counts;
-  count_forms(results[forms], filters, counts);
-  counts.in_stock = results[in_stock][0].int64("books");
-  for (const postgres::Row& row : results[languages])
-    counts.languages.emplace_back(row.text("value"), row.int64("books"));
-  for (const postgres::Row& row : results[subjects])
-    counts.subjects.emplace_back(row.text("value"), row.int64("books"));
-  for (const int64_t step : kPriceSteps)
-    counts.prices.emplace_back(step, results[prices][0].int64(absl::StrCat("up_to_", step)));
+  BOOKSTORE_RETURN_IF_ERROR(count_forms(results[forms], filters, counts));
+  BOOKSTORE_ASSIGN_OR_RETURN(counts.in_stock, postgres::one<int64_t>(results[in_stock]));
+  const auto value_count =
+      +[](const postgres::Row& row) { return std::pair(row.text("value"), row.int64("books")); };
+  counts.languages = postgres::undamaged(results[languages], value_count);
+  counts.subjects = postgres::undamaged(results[subjects], value_count);
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(results[prices], [&](const postgres::Row& row) {
+    for (const int64_t step : kPriceSteps)
+      counts.prices.emplace_back(step, row.int64(absl::StrCat("up_to_", step)));
+  }));
   return counts;
 }
 

@@ -11,8 +11,12 @@
 #include "catalogue/search/rank_fusion.h"
 #include "catalogue/search/trade_numbers.h"
 #include "catalogue/search/vocabulary.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
+
+BOOST_DESCRIBE_STRUCT(SeriesCandidate, (), (id, title, authors, series, volume, has_subtitle))
+
 namespace {
 
 // Coverage that counts as complete. Below 1 to allow for floating-point rounding.
@@ -80,7 +84,8 @@ const FilteredStatement& exact_match_statement() {
 // Returns the books $2, and up to $3 books for each tsquery in $1.
 const FilteredStatement& series_statement() {
   static const FilteredStatement statement(
-      "SELECT book_id, catalogue.fold(title) AS title, catalogue.fold(series) AS series, volume, "
+      "SELECT book_id AS id, catalogue.fold(title) AS title, "
+      " catalogue.fold(series) AS series, volume, "
       " catalogue.fold(array_to_string(authors, ' ')) AS authors, subtitle <> '' AS has_subtitle "
       "FROM catalogue.book WHERE book_id = ANY($2::text[] || ARRAY("
       " SELECT found.book_id FROM unnest($1::tsquery[]) AS lookup, LATERAL ("
@@ -88,12 +93,6 @@ const FilteredStatement& series_statement() {
       "ORDER BY condition <> 'new', array_position($2::text[], book_id), book_id",
       "b", 4);
   return statement;
-}
-
-std::vector<std::string> ids(const postgres::Result& rows) {
-  std::vector<std::string> result;
-  for (const postgres::Row& row : rows) result.push_back(row.text("book_id"));
-  return result;
 }
 
 // Returns the rest of a query that starts or ends with "used", and otherwise "".
@@ -156,7 +155,7 @@ absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
                              context.connection.query(scoring_statement()(context.filters),
                                                       std::move(params), context.deadline));
   double coverage = 0;
-  for (const postgres::Row& row : rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     coverage = std::max(coverage, row.real("share"));
     ScoredBook book{row.text("book_id"), row.real("score")};
     const auto before = std::find_if(result.matches.begin(), result.matches.end(),
@@ -166,7 +165,7 @@ absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
     } else {
       before->score = std::max(before->score, book.score);
     }
-  }
+  }));
   std::stable_sort(result.matches.begin(), result.matches.end(),
                    [](const ScoredBook& a, const ScoredBook& b) { return a.score > b.score; });
   result.matches.resize(std::min(result.matches.size(), kListDepth));
@@ -196,9 +195,8 @@ absl::Status KeywordSearch::retry_with_substitution(SearchContext& context, Resu
 // Returns the books that may belong to the series that `terms` name, and the best of `matches`.
 absl::StatusOr<std::vector<SeriesCandidate>> KeywordSearch::find_series_candidates(
     SearchContext& context, std::span<const QueryTerm> terms, std::span<const ScoredBook> matches) {
-  std::vector<SeriesCandidate> candidates;
   const std::vector<std::string> lookups = plan_series_lookups(terms);
-  if (lookups.empty()) return candidates;
+  if (lookups.empty()) return std::vector<SeriesCandidate>();
   std::vector<std::string> rivals;
   for (const ScoredBook& book : matches)
     if (rivals.size() < kSeriesRivalsMax) rivals.push_back(book.id);
@@ -208,11 +206,7 @@ absl::StatusOr<std::vector<SeriesCandidate>> KeywordSearch::find_series_candidat
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              context.connection.query(series_statement()(context.filters),
                                                       std::move(params), context.deadline));
-  for (const postgres::Row& row : rows) {
-    candidates.push_back({row.text("book_id"), row.text("title"), row.text("authors"),
-                          row.text("series"), row.text("volume"), row.boolean("has_subtitle")});
-  }
-  return candidates;
+  return postgres::undamaged<SeriesCandidate>(rows);
 }
 
 absl::Status KeywordSearch::add_series_matches(SearchContext& context, Result& result) {
@@ -291,15 +285,12 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto first, batch.run(deadline));
   Result result;
-  if (may_be_identifier) result.exact_matches = ids(first[0]);
+  if (may_be_identifier) result.exact_matches = postgres::undamaged<std::string>(first[0]);
   if (numbers.certain) return result;
 
-  SearchContext context{*lease,
-                        query,
-                        filters,
-                        deadline,
-                        read_query_expansion(first, expansion_index),
-                        first.back()[0].text("folded")};
+  BOOKSTORE_ASSIGN_OR_RETURN(ParsedQuery parsed, read_query_expansion(first, expansion_index));
+  BOOKSTORE_ASSIGN_OR_RETURN(std::string folded, postgres::one<std::string>(first.back()));
+  SearchContext context{*lease, query, filters, deadline, std::move(parsed), std::move(folded)};
   const TextMatch match = plan_text_match(context.parsed.terms, context.parsed.book_count,
                                           static_cast<int64_t>(kCandidatesMax));
   result.has_known_term = context.parsed.has_known_term();

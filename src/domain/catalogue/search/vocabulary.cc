@@ -5,21 +5,20 @@
 
 #include "base/status.h"
 #include "catalogue/search/spelling.h"
+#include "postgres/decode.h"
 
 namespace bookstore::catalogue {
 namespace {
 
-// Selects the vocabulary words that are similar to `term` by trigrams or Double Metaphone.
+// Selects the vocabulary words that are similar to a.word by trigrams or Double Metaphone.
 // spelling_similarity() rescores them, because trigram similarity is too coarse: it rates "asdf"
 // and "as" like "camu" and "camus".
-#define NEAR_WORDS(term)                                                            \
-  " SELECT w.word, w.books, public.similarity(w.word, " term                        \
-  ") AS similarity, "                                                               \
-  "  coalesce(w.sound = public.dmetaphone(" term                                    \
-  "), false) AS sounds "                                                            \
-  " FROM catalogue.word w "                                                         \
-  " WHERE (w.word OPERATOR(public.%) " term " OR w.sound = public.dmetaphone(" term \
-  ")) AND w.word !~ '^@' "
+constexpr char kNearWords[] = R"(
+  SELECT w.word, w.books, public.similarity(w.word, a.word) AS similarity,
+    coalesce(w.sound = public.dmetaphone(a.word), false) AS sounds
+  FROM catalogue.word w
+  WHERE (w.word OPERATOR(public.%) a.word OR w.sound = public.dmetaphone(a.word))
+    AND w.word !~ '^@' )";
 
 // Tokenizes the query ($1, at most $3 terms) and expands each term to the vocabulary words that
 // equal it or one of its stems. A term without such a match expands to words with similar spelling;
@@ -27,7 +26,7 @@ namespace {
 // query's language is detected as the one with the most stop words among its short terms, with
 // English winning ties. Other transliterations of a surname (catalogue.name_key()) are added for an
 // unknown term, and for a known one with a Slavic ending. In them, "j" may also be a fricative.
-constexpr postgres::Statement kExpandQuery{
+constexpr postgres::JoinedStatement kExpandQuery{
     "WITH term AS MATERIALIZED ("
     " SELECT lexeme AS word, positions[1] AS place "
     " FROM unnest(CASE WHEN $1 ~ '[\\u0e00-\\U0003ffff]' THEN catalogue.query_words($1) "
@@ -56,7 +55,8 @@ constexpr postgres::Statement kExpandQuery{
     " (SELECT stems <> 'english'::regconfig FROM detected) AS foreign_language "
     "FROM stemmed a JOIN known k ON k.term = a.word "
     "UNION ALL "
-    "SELECT a.word, a.place, cardinality(a.detected) = 0, completion.word, completion.books, false, false, 1, "
+    "SELECT a.word, a.place, cardinality(a.detected) = 0, completion.word, completion.books, "
+    " false, false, 1, "
     " (SELECT stems <> 'english'::regconfig FROM detected) "
     "FROM stemmed a CROSS JOIN LATERAL ("
     " SELECT w.word, w.books FROM catalogue.word w "
@@ -65,9 +65,12 @@ constexpr postgres::Statement kExpandQuery{
     "WHERE a.place = (SELECT max(place) FROM term) AND length(a.word) > 1 "
     " AND NOT EXISTS (SELECT FROM known k WHERE k.term = a.word) "
     "UNION ALL "
-    "SELECT a.word, a.place, cardinality(a.detected) = 0, near.word, near.books, true, near.sounds, "
+    "SELECT a.word, a.place, cardinality(a.detected) = 0, near.word, near.books, true, "
+    "near.sounds, "
     " near.similarity, (SELECT stems <> 'english'::regconfig FROM detected) "
-    "FROM stemmed a LEFT JOIN LATERAL (" NEAR_WORDS("a.word") " AND cardinality(a.detected) > 0 "
+    "FROM stemmed a LEFT JOIN LATERAL (",
+    kNearWords,
+    " AND cardinality(a.detected) > 0 "
     " ORDER BY similarity DESC, w.books DESC, w.word LIMIT 8) near ON true "
     "WHERE NOT EXISTS (SELECT FROM known k WHERE k.term = a.word) "
     "UNION ALL "
@@ -79,7 +82,8 @@ constexpr postgres::Statement kExpandQuery{
     " WHERE s.word ~ '^@[^@]' AND w.word <> a.word AND catalogue.name_key(s.word) = ANY(ARRAY["
     "  catalogue.name_key(a.word), catalogue.name_key(replace(a.word, 'j', 'zh'))]) "
     " ORDER BY w.books DESC, w.word LIMIT 4) name "
-    "WHERE length(a.word) > 4 AND cardinality(a.detected) > 0 AND (a.word ~ '([eo](v|w|ff)a?|sk[iy][ijy]?|sto[ijy])$' "
+    "WHERE length(a.word) > 4 AND cardinality(a.detected) > 0 "
+    " AND (a.word ~ '([eo](v|w|ff)a?|sk[iy][ijy]?|sto[ijy])$' "
     " OR NOT EXISTS (SELECT FROM known k WHERE k.term = a.word)) "
     "ORDER BY place, guess, similarity DESC, word"};
 
@@ -88,12 +92,13 @@ constexpr postgres::Statement kBookCount{
 
 constexpr postgres::Statement kNormalizeQuery{"SELECT catalogue.plain($1) AS query_text"};
 
-constexpr postgres::Statement kFindAlternatives{
-    "SELECT term.place, near.word, near.books, near.sounds "
-    "FROM unnest($1::text[]) WITH ORDINALITY AS term(word, place) "
-    "CROSS JOIN LATERAL (" NEAR_WORDS("term.word")
+constexpr postgres::JoinedStatement kFindAlternatives{
+    "SELECT a.place, near.word, near.books, near.sounds "
+    "FROM unnest($1::text[]) WITH ORDINALITY AS a(word, place) "
+    "CROSS JOIN LATERAL (",
+    kNearWords,
     " ORDER BY sounds DESC, similarity DESC, w.books DESC, w.word LIMIT 16) near "
-    "ORDER BY term.place"};
+    "ORDER BY a.place"};
 
 constexpr postgres::Statement kCorrectionsForBook{
     "SELECT pair.term, pair.correction FROM catalogue.book b, "
@@ -131,8 +136,9 @@ absl::StatusOr<std::string> replace_terms(postgres::Connection& connection,
                                           base::Deadline deadline) {
   std::string text;
   if (corrections.empty()) return text;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kNormalizeQuery, {query}, deadline));
-  const std::string plain = rows[0].text("query_text");  // Words are separated by one space.
+  // Words are separated by one space.
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto plain, postgres::one<std::string>(connection.query(
+                                                   kNormalizeQuery, {query}, deadline)));
   for (size_t at = 0; at < plain.size();) {
     const size_t end = std::min(plain.find(' ', at), plain.size());
     const std::string word = plain.substr(at, end - at);
@@ -174,7 +180,8 @@ size_t add_query_expansion(postgres::Batch& batch, const std::string& query,
   return at;
 }
 
-ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t first_index) {
+absl::StatusOr<ParsedQuery> read_query_expansion(const std::vector<postgres::Result>& results,
+                                                 size_t first_index) {
   ParsedQuery parsed;
   std::vector<Expansion> candidates;
   const auto finish_term = [&] {
@@ -187,29 +194,31 @@ ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, s
     if (word.expansions.empty()) word.expansions.push_back({word.text, 0, 1});
     candidates.clear();
   };
-  for (const postgres::Row& row : results[first_index]) {
-    if (parsed.terms.empty() || parsed.terms.back().text != row.text("term")) {
-      finish_term();
-      parsed.terms.push_back({row.text("term"), row.boolean("stop"), {}});
-    }
-    parsed.foreign_stop_words = row.boolean("foreign_language");
-    if (row.is_null("word")) continue;
-    QueryTerm& word = parsed.terms.back();
-    if (row.boolean("guess")) {
-      Expansion correction = read_correction(word.text, row);
-      if (std::ranges::find(candidates, correction.word, &Expansion::word) == candidates.end())
-        candidates.push_back(std::move(correction));
-    } else if (const double similarity = row.real("similarity"); similarity < 1) {
-      // A transliteration competes with the spelling corrections of an unknown term.
-      (word.expansions.empty() ? candidates : word.expansions)
-          .push_back({row.text("word"), row.int64("books"), similarity});
-    } else {
-      word.expansions.push_back({row.text("word"), row.int64("books"), 1});
-    }
-  }
+  BOOKSTORE_RETURN_IF_ERROR(
+      postgres::read_each(results[first_index], [&](const postgres::Row& row) {
+        if (parsed.terms.empty() || parsed.terms.back().text != row.text("term")) {
+          finish_term();
+          parsed.terms.push_back({row.text("term"), row.boolean("stop"), {}});
+        }
+        parsed.foreign_stop_words = row.boolean("foreign_language");
+        if (row.is_null("word")) return;
+        QueryTerm& word = parsed.terms.back();
+        if (row.boolean("guess")) {
+          Expansion correction = read_correction(word.text, row);
+          if (std::ranges::find(candidates, correction.word, &Expansion::word) == candidates.end())
+            candidates.push_back(std::move(correction));
+        } else if (const double similarity = row.real("similarity"); similarity < 1) {
+          // A transliteration competes with the spelling corrections of an unknown term.
+          (word.expansions.empty() ? candidates : word.expansions)
+              .push_back({row.text("word"), row.int64("books"), similarity});
+        } else {
+          word.expansions.push_back({row.text("word"), row.int64("books"), 1});
+        }
+      }));
   finish_term();
   const postgres::Result& books = results[first_index + 1];
-  if (!books.empty()) parsed.book_count = books[0].int64("books");
+  if (books.empty()) return parsed;
+  BOOKSTORE_ASSIGN_OR_RETURN(parsed.book_count, postgres::one<int64_t>(books));
   return parsed;
 }
 
@@ -221,10 +230,10 @@ absl::StatusOr<std::vector<std::vector<Expansion>>> find_alternatives(
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              connection.query(kFindAlternatives, {texts}, deadline));
   std::vector<std::vector<Expansion>> alternatives(texts.size());
-  for (const postgres::Row& row : rows) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     const auto place = static_cast<size_t>(row.int64("place")) - 1;
     alternatives[place].push_back(read_correction(texts[place], row));
-  }
+  }));
   for (size_t i = 0; i < alternatives.size(); ++i)
     alternatives[i] = best_corrections(texts[i], std::move(alternatives[i]), kAlternativesMax);
   return alternatives;
@@ -255,8 +264,9 @@ absl::StatusOr<std::string> apply_corrections_for_book(
       const auto rows,
       connection.query(kCorrectionsForBook, {book_id, texts, expansions}, deadline));
   std::map<std::string, std::string> corrections;
-  for (const postgres::Row& row : rows)
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     corrections.emplace(row.text("term"), row.text("correction"));
+  }));
   return replace_terms(connection, query, corrections, deadline);
 }
 

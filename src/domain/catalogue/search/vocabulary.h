@@ -38,7 +38,8 @@ struct ParsedQuery {
 size_t add_query_expansion(postgres::Batch& batch, const std::string& query,
                            const std::string& language, size_t terms_max);
 // Parses the results of add_query_expansion(). `first_index` is the index that it returned.
-ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t first_index);
+absl::StatusOr<ParsedQuery> read_query_expansion(const std::vector<postgres::Result>& results,
+                                                 size_t first_index);
 
 // Returns, for each term, up to 8 other vocabulary words with similar spelling or sound, best
 // first. Unlike query expansion, it also does so for terms that are in the vocabulary.

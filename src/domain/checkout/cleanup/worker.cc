@@ -87,9 +87,9 @@ class CleanupBatch {
     for (const CleanupClaim& claim : claims_) {
       targets_.push_back(targets_of(claim));
       // The host's name has room for three digits, and the number of tries is unlimited.
-      orders_.emplace_back(absl::StrCat(context_.config.host, "#c", claim.tries % 1'000),
-                           clock_of(claim.clock), targets_.back().size(),
-                           clock_of(claim.final_clock));
+      orders_.emplace_back(
+          absl::StrCat(context_.config.host, "#c", static_cast<uint32_t>(claim.tries) % 1'000),
+          clock_of(claim.clock), targets_.back().size(), clock_of(claim.final_clock));
     }
   }
 

@@ -20,8 +20,8 @@ absl::StatusOr<std::vector<KeyAndPrices>> look_up_all(postgres::Pool& pool, Requ
   const size_t keys_at = orders::Store::add_find_keys(batch, keys);
   const size_t prices_at = catalogue::Store::add_prices(batch, book_ids);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  auto records = orders::Store::read_keys(results[keys_at], keys.size());
-  const auto prices = catalogue::Store::read_prices(results[prices_at]);
+  BOOKSTORE_ASSIGN_OR_RETURN(auto records, orders::Store::read_keys(results[keys_at], keys.size()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto prices, catalogue::Store::read_prices(results[prices_at]));
   std::vector<KeyAndPrices> lookups(requests.size());
   for (size_t i = 0; i < requests.size(); ++i) {
     lookups[i].key = std::move(records[i]);

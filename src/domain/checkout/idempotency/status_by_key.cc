@@ -26,8 +26,11 @@ bool has_recovery_secret(const KeyLookup& lookup, const orders::KeyRecord& recor
 
 Response rejection_response(const KeyLookup& lookup, const orders::KeyRecord& record) {
   const bool has_token = !lookup.customer_id.empty() && lookup.customer_id == record.customer.id;
-  if (has_token || has_recovery_secret(lookup, record))
+  if (has_token || has_recovery_secret(lookup, record)) {
+    const absl::Status replayable = orders::check_replayable(record.order_id, record.response);
+    if (!replayable.ok()) return database_error_response(replayable, lookup.trace_id);
     return stored_response(record.response.status, record.response.body, record.order_id);
+  }
   Problem problem = make_problem("order_declined", record.order_id.value, lookup.trace_id);
   problem.detail = "To see the reason, send the checkout's Recovery-Secret or customer token.";
   return problem_response(problem);
@@ -42,7 +45,7 @@ Response current_order_response(postgres::Pool& pool, const crypto::CustomerToke
   Response response{200,
                     {{"Content-Type", "application/json"}, {"Location", order_path(order->id)}},
                     order_body_for(*order, recovered ? record.customer.id : lookup.customer_id)};
-  if (!recovered) return response;
+  if (!recovered || record.customer.id.empty()) return response;
   return with_customer_token(std::move(response),
                              tokens.issue(record.customer.id, record.customer.since_ms));
 }

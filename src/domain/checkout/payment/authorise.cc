@@ -4,19 +4,12 @@
 
 #include "base/status.h"
 #include "checkout/submission/review.h"
+#include "checkout/submission/submit.h"
 #include "orders/history_writer.h"
 #include "rpc/client.h"
 
 namespace bookstore::checkout {
 namespace {
-
-absl::StatusOr<contracts::executor::SubmitRequest> draft_submit(
-    const orders::AwaitingOrder& order) {
-  contracts::executor::SubmitRequest submit;
-  if (!submit.ParseFromString(order.submit_bytes))
-    return absl::DataLossError("the stored Submit of " + order.order_id.value + " is corrupt");
-  return submit;
-}
 
 orders::Authorisation authorisation_of(contracts::payment::AuthorisationStatus status) {
   switch (status) {
@@ -56,7 +49,8 @@ absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
     Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check,
     base::Deadline deadline) {
   using Challenge = PaymentCheck::SandboxChallenge;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto submit, draft_submit(order));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto submit,
+                             parse_stored_submit(order.order_id, order.submit_bytes));
   contracts::payment::AuthoriseRequest request;
   request.set_order_id(order.order_id.value);
   request.set_token(submit.card_token());
@@ -98,7 +92,8 @@ absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder
   row.reason = decision.reason;
   const bool submits = decision.to == orders::State::kSubmitting;
   if (submits) {
-    BOOKSTORE_ASSIGN_OR_RETURN(auto submit, draft_submit(order));
+    BOOKSTORE_ASSIGN_OR_RETURN(auto submit,
+                               parse_stored_submit(order.order_id, order.submit_bytes));
     row.lease_ms = context.config.lease_ms;
     row.accept_before_ms = context.accept_before_ms();
     submit.set_clock(row.clock);

@@ -4,6 +4,7 @@
 #include "checkout/submission/review.h"
 #include "checkout/submission/submit.h"
 #include "orders/cards/card_attempts.h"
+#include "postgres/decode.h"
 #include "postgres/outage_log.h"
 #include "postgres/pool.h"
 
@@ -21,7 +22,7 @@ constexpr size_t kSweepMax = 1'000;
 constexpr base::DurationMs kAbandonedSweepPauseMs = 600'000;
 constexpr base::DurationMs kReviewSweepPauseMs = 3'600'000;
 
-constexpr postgres::Statement kNow{"SELECT (extract(epoch FROM now()) * 1000)::bigint AS now_ms"};
+constexpr postgres::Statement kNow{"SELECT now()"};
 
 // Both operations are retried periodically, so only the start and the end of an outage are logged.
 postgres::OutageLog& takeover_outages() {
@@ -68,17 +69,17 @@ void LeaseRecovery::sweep() {
   const auto record_status = [this](const char* step, const absl::Status& status) {
     sweep_outages().record(step, status, context_.services.clock.steady_ms());
   };
-  const auto now = context_.services.pool.query(kNow, {}, deadline);
+  const auto now = postgres::one<base::WallMs>(context_.services.pool.query(kNow, {}, deadline));
   record_status("now", now.status());
   if (!now.ok()) return;
-  const base::DurationMs since_jump_ms = clock_jump_guard_.time_since_jump_ms(
-      (*now)[0].int64("now_ms"), context_.services.clock.steady_ms());
+  const base::DurationMs since_jump_ms =
+      clock_jump_guard_.time_since_jump_ms(*now, context_.services.clock.steady_ms());
   if (since_jump_ms < kAbandonedSweepPauseMs) return;
   record_status("abandoned", orders.reject_abandoned(kSweepMax, deadline).status());
   if (since_jump_ms < kReviewSweepPauseMs) return;
   record_status("overdue", decline_overdue(context_, kOverdueReviewsMax, deadline).status());
-  record_status("card_attempts", orders::delete_old_card_attempts(
-                                     context_.services.pool, (*now)[0].int64("now_ms"), deadline));
+  record_status("card_attempts",
+                orders::delete_old_card_attempts(context_.services.pool, *now, deadline));
 }
 
 }  // namespace bookstore::checkout

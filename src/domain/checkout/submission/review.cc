@@ -72,8 +72,10 @@ void log_decision(const orders::ReviewDecision& decision) {
 PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
                                     orders::State to) {
   const auto order_clock = causality::VectorClock::decode(order.clock);
-  causality::History history(absl::StrCat(context.config.host, "#r", order.revision),
-                             order_clock.value_or(causality::VectorClock{}));
+  // The host's name has room for three digits.
+  causality::History history(
+      absl::StrCat(context.config.host, "#r", static_cast<uint64_t>(order.revision) % 1'000),
+      order_clock.value_or(causality::VectorClock{}));
   history.local(orders::to_text(to));
   PreparedDecision prepared;
   prepared.decision.order_id = order.order_id;

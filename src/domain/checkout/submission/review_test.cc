@@ -59,7 +59,8 @@ class ReviewTest : public RunnerTest {
   }
   int64_t accept_before_ms() {
     return sql("SELECT (extract(epoch FROM accept_before) * 1000)::bigint AS ms "
-               "FROM orders.orders")[0]
+               "FROM orders.orders")
+        .row_or_die()
         .int64("ms");
   }
   void expect_order_is_replayed() {
@@ -112,8 +113,8 @@ TEST_F(ReviewTest, DeclinedOrderIsNotSubmittedAndKeepsResponse) {
   EXPECT_EQ(services().submit_count(), 0u);
   expect_order_is_replayed();
   const auto row = sql("SELECT reviewed_by, review_note FROM orders.orders");
-  EXPECT_EQ(row[0].text("reviewed_by"), "ada");
-  EXPECT_EQ(row[0].text("review_note"), "why");
+  EXPECT_EQ(row.row_or_die().text("reviewed_by"), "ada");
+  EXPECT_EQ(row.row_or_die().text("review_note"), "why");
 }
 
 TEST_F(ReviewTest, SecondDecisionIsRejected) {

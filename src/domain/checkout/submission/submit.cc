@@ -1,11 +1,11 @@
 #include "checkout/submission/submit.h"
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "base/crash_point.h"
 #include "base/status.h"
 #include "checkout/validation/step_messages.h"
 #include "orders/history_writer.h"
+#include "postgres/error.h"
 #include "telemetry/log.h"
 #include "telemetry/throttle.h"
 #include "telemetry/trace.h"
@@ -14,15 +14,6 @@ namespace bookstore::checkout {
 namespace {
 
 using executor_client::SubmitResult;
-
-// Parses the stored Submit and sets accept_before from the row.
-contracts::executor::SubmitRequest stored_submit(const orders::TakenOverOrder& order) {
-  contracts::executor::SubmitRequest request;
-  const bool parsed = request.ParseFromString(order.submit_bytes);
-  BOOKSTORE_CHECK(parsed, "the stored Submit of ", order.order_id.value, " is corrupt");
-  request.set_accept_before_ms(order.accept_before_ms);
-  return request;
-}
 
 // Writes the executor's response to the row: accepted or a later state. Returns true if
 // the row changed.
@@ -41,18 +32,29 @@ absl::StatusOr<bool> record_submit_result(Context& context, const orders::TakenO
 
 }  // namespace
 
+absl::StatusOr<contracts::executor::SubmitRequest> parse_stored_submit(
+    const base::OrderId& order_id, const std::string& submit_bytes) {
+  contracts::executor::SubmitRequest request;
+  if (request.ParseFromString(submit_bytes) && request.order_id() == order_id.value) return request;
+  return postgres::damaged_row_error(order_id.value, "submit_bytes", "is not this order's Submit");
+}
+
 bool Submitted::accepted() const {
   return result.kind == SubmitResult::Kind::kAccepted ||
          result.kind == SubmitResult::Kind::kAlreadyAccepted;
 }
 
 Submitted submit(Context& context, const orders::TakenOverOrder& order, base::Deadline deadline) {
-  const contracts::executor::SubmitRequest request = stored_submit(order);
+  auto stored = parse_stored_submit(order.order_id, order.submit_bytes);
+  // An earlier Submit may have been accepted, so the result is unknown and the order must not fail.
+  if (!stored.ok()) return {};
+  contracts::executor::SubmitRequest& request = *stored;
+  request.set_accept_before_ms(order.accept_before_ms);
   const telemetry::TraceScope trace(request.traceparent());
   // Continue the order's clock under a new host name. This process may have ticked its own entry
-  // after the row was written, and that count is not stored.
+  // after the row was written, and that count is not stored. The name has room for four digits.
   const auto recorder = std::make_shared<causality::Recorder>(
-      absl::StrCat(context.config.host, "#", order.attempt),
+      absl::StrCat(context.config.host, "#", static_cast<uint32_t>(order.attempt) % 10'000),
       causality::VectorClock::decode(order.clock).value_or(causality::VectorClock()));
   Submitted submitted;
   BOOKSTORE_CRASH_BEFORE(kSubmit);

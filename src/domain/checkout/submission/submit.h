@@ -35,4 +35,8 @@ void count_taken_over(Context& context, const base::OrderId& order_id, int32_t a
 // write did not fail.
 bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
 
+// Parses the column submit_bytes. Returns DataLoss unless it is a Submit of this order.
+absl::StatusOr<contracts::executor::SubmitRequest> parse_stored_submit(
+    const base::OrderId& order_id, const std::string& submit_bytes);
+
 }  // namespace bookstore::checkout

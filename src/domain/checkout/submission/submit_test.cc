@@ -65,7 +65,8 @@ TEST_F(SubmitTest, AcceptBeforeIsBasedOnExecutorClock) {
   EXPECT_GE(request.accept_before_ms(), kExecutorTimeMs + 120'000);
   EXPECT_LT(request.accept_before_ms(), kExecutorTimeMs + 120'000 + 60'000);
   EXPECT_EQ(sql("SELECT (extract(epoch FROM accept_before) * 1000)::bigint AS ms "
-                "FROM orders.orders")[0]
+                "FROM orders.orders")
+                .row_or_die()
                 .int64("ms"),
             request.accept_before_ms());
 }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
 namespace {
@@ -50,19 +51,20 @@ struct CardReservation {
   bool is_lookalike = false;
 };
 
-CardReservation plan_reservation(const postgres::Row& cardholder,
-                                 const postgres::Result& unconfirmed, size_t cards_max,
-                                 base::WallMs now_ms) {
+absl::StatusOr<CardReservation> plan_reservation(const postgres::Result& cardholder,
+                                                 const postgres::Result& unconfirmed,
+                                                 size_t cards_max, base::WallMs now_ms) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto known, postgres::one<std::optional<bool>>(cardholder));
   std::vector<UnconfirmedCard> cards;
   int cardholder_tries = 0;
-  for (const postgres::Row& row : unconfirmed) {
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(unconfirmed, [&](const postgres::Row& row) {
     cards.push_back({row.int64("at_ms"), row.boolean("pending"), row.boolean("is_requested")});
     if (row.boolean("same_cardholder")) ++cardholder_tries;
-  }
-  const bool returning = !cardholder.is_null("known") && cardholder_tries < kCardholderTriesMax;
-  if (returning && cardholder.boolean("known")) return {{CardDecision::Kind::kKnown}};
+  }));
+  const bool returning = known.has_value() && cardholder_tries < kCardholderTriesMax;
+  if (returning && *known) return CardReservation{{CardDecision::Kind::kKnown}};
   const CardDecision decision = decide_card(cards, cards_max, now_ms);
-  return {decision, returning && !decision.allowed()};
+  return CardReservation{decision, returning && !decision.allowed()};
 }
 
 }  // namespace
@@ -82,8 +84,9 @@ absl::StatusOr<CardDecision> reserve_card_attempt(postgres::Pool& pool, const Le
         kUnconfirmedCards, {client, card, cardholder, order.database_ms - kCardBudgetWindowMs,
                             order.database_ms - kAuthorisationPendingMs});
     BOOKSTORE_ASSIGN_OR_RETURN(const auto results, reads.run(deadline));
-    const CardReservation plan =
-        plan_reservation(results[known][0], results[unconfirmed], cards_max, order.database_ms);
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const CardReservation plan,
+        plan_reservation(results[known], results[unconfirmed], cards_max, order.database_ms));
     decision = plan.decision;
     if (!decision.allowed() && !plan.is_lookalike) return absl::OkStatus();
     // A lookalike is stored under the order id, because a card that is counted may be sent again.

@@ -5,51 +5,59 @@
 #include "base/check.h"
 #include "base/crash_point.h"
 #include "base/status.h"
-#include "orders/lease.h"
 #include "orders/rows.h"
+#include "postgres/decode.h"
 
 namespace bookstore::orders {
+
+BOOST_DESCRIBE_STRUCT(AwaitingOrder, (),
+                      (order_id, revision, submit_bytes, clock, needs_review, expired, calls,
+                       wakeups))
+BOOST_DESCRIBE_STRUCT(PaymentBacklog, (), (orders, overdue_ms))
+
 namespace {
 
-#define AWAITING_COLUMNS                                                          \
-  "order_id, revision, submit_bytes, clock, needs_review, pay_until <= now() AS " \
-  "expired, payment_calls, payment_wakeups "
+constexpr postgres::Statement kLeaseAwaiting{R"(
+  UPDATE orders.orders
+  SET payment_calls = payment_calls + 1, lease_until = now() + $3::bigint * interval '1 millisecond'
+  WHERE order_id = ANY(
+    ARRAY(SELECT order_id FROM orders.orders
+          WHERE state = 'awaiting_payment' AND payment_wakeups > 0 AND payment_due_at <= now()
+            AND orders.lease_is_over(lease_until)
+          ORDER BY payment_due_at LIMIT $1 FOR UPDATE SKIP LOCKED) ||
+    ARRAY(SELECT order_id FROM orders.orders
+          WHERE state = 'awaiting_payment' AND payment_wakeups = 0 AND payment_due_at <= now()
+            AND orders.lease_is_over(lease_until)
+          ORDER BY payment_due_at LIMIT $2 FOR UPDATE SKIP LOCKED))
+  RETURNING order_id, revision, submit_bytes, clock, needs_review, pay_until <= now() AS expired,
+    payment_calls AS calls, payment_wakeups AS wakeups)"};
 
-// Concatenation keeps the planner on the primary key instead of a partial index.
-#define THIS_AWAITING_ORDER "order_id = $1 AND state || '' = 'awaiting_payment' "
+// Here and below, `state || ''` keeps the planner on the primary key instead of a partial index.
+constexpr postgres::Statement kReschedulePayment{R"(
+  UPDATE orders.orders
+  SET lease_until = now(), payment_wakeups = greatest(payment_wakeups - $3, $5::bigint),
+    payment_due_at = CASE WHEN payment_wakeups > $3 THEN now()
+                     ELSE least(now() + $4::bigint * interval '1 millisecond', pay_until) END
+  WHERE order_id = $1 AND state || '' = 'awaiting_payment' AND payment_calls = $2
+  RETURNING payment_due_at <= now() AS due)"};
 
-#define DUE_AWAITING_ORDERS(condition, limit)                                                \
-  "ARRAY(SELECT order_id FROM orders.orders WHERE state = 'awaiting_payment' AND " condition \
-  " AND " LEASE_IS_OVER("lease_until") "ORDER BY payment_due_at LIMIT " limit                \
-                                       " FOR UPDATE SKIP LOCKED)"
+constexpr postgres::Statement kMarkPaymentDue{R"(
+  UPDATE orders.orders
+  SET payment_wakeups = payment_wakeups + 1, payment_due_at = least(payment_due_at, now())
+  WHERE order_id = $1 AND state || '' = 'awaiting_payment')"};
 
-constexpr postgres::Statement kLeaseAwaiting{
-    "UPDATE orders.orders SET payment_calls = payment_calls + 1, "
-    "lease_until = now() + $3::bigint * interval '1 millisecond' WHERE order_id = "
-    "ANY(" DUE_AWAITING_ORDERS(
-        "payment_wakeups > 0 AND payment_due_at <= now()",
-        "$1") " || " DUE_AWAITING_ORDERS("payment_wakeups = 0 AND payment_due_at <= now()",
-                                         "$2") ") RETURNING " AWAITING_COLUMNS};
+constexpr postgres::Statement kReadAwaiting{R"(
+  SELECT order_id, revision, submit_bytes, clock, needs_review, pay_until <= now() AS expired,
+    payment_calls AS calls, payment_wakeups AS wakeups
+  FROM orders.orders WHERE order_id = $1 AND state || '' = 'awaiting_payment')"};
 
-constexpr postgres::Statement kReschedulePayment{
-    "UPDATE orders.orders SET lease_until = now(), "
-    "payment_wakeups = greatest(payment_wakeups - $3, $5::bigint), "
-    "payment_due_at = CASE WHEN payment_wakeups > $3 THEN now() "
-    " ELSE least(now() + $4::bigint * interval '1 millisecond', pay_until) END "
-    "WHERE " THIS_AWAITING_ORDER "AND payment_calls = $2 RETURNING payment_due_at <= now() AS due"};
-
-constexpr postgres::Statement kMarkPaymentDue{
-    "UPDATE orders.orders SET payment_wakeups = payment_wakeups + 1, "
-    "payment_due_at = least(payment_due_at, now()) WHERE " THIS_AWAITING_ORDER};
-
-constexpr postgres::Statement kReadAwaiting{"SELECT " AWAITING_COLUMNS
-                                            "FROM orders.orders WHERE " THIS_AWAITING_ORDER};
-
-constexpr postgres::Statement kReservePaymentRead{
-    "UPDATE orders.orders SET payment_read_at = now() WHERE " THIS_AWAITING_ORDER
-    "AND (payment_read_at IS NULL OR payment_read_at <= now() - interval '1 second' OR "
-    LEASE_IS_STRANDED("payment_read_at") ") "
-    "RETURNING " AWAITING_COLUMNS};
+constexpr postgres::Statement kReservePaymentRead{R"(
+  UPDATE orders.orders SET payment_read_at = now()
+  WHERE order_id = $1 AND state || '' = 'awaiting_payment'
+    AND (payment_read_at IS NULL OR payment_read_at <= now() - interval '1 second'
+         OR orders.lease_is_stranded(payment_read_at))
+  RETURNING order_id, revision, submit_bytes, clock, needs_review, pay_until <= now() AS expired,
+    payment_calls AS calls, payment_wakeups AS wakeups)"};
 
 // Commits that notify are serialised, so they cannot share a sync. An authorised order therefore
 // leaves the notification to the projection. Of several decisions for one order, one is applied.
@@ -61,8 +69,8 @@ constexpr postgres::Statement kEndPaymentWaits{
     "submit_bytes = CASE WHEN t.state = 'submitting' THEN t.submit_bytes END, "
     "accept_before = CASE WHEN t.state = 'submitting' "
     " THEN to_timestamp(accept_before_ms / 1000.0) END, "
-    "review_until = CASE WHEN t.state = 'in_review' THEN " REVIEW_UNTIL
-    " END "
+    // Well before a card's hold expires, usually after seven days (docs/protocol.md R1).
+    "review_until = CASE WHEN t.state = 'in_review' THEN now() + interval '4 days' END "
     "FROM unnest($1::text[], $2::text[], $3::text[], $4::bytea[], $5::bigint[], $6::bytea[], "
     " $7::bigint[]) WITH ORDINALITY "
     " AS t(order_id, state, reason, clock, lease_ms, submit_bytes, accept_before_ms, number) "
@@ -80,23 +88,13 @@ constexpr postgres::Statement kExpireSurplusPayments{
 
 constexpr postgres::Statement kResetStrandedPayments{
     "UPDATE orders.orders SET payment_due_at = now() WHERE order_id = ANY(ARRAY("
-    "SELECT order_id FROM orders.orders WHERE state = 'awaiting_payment' AND " LEASE_IS_STRANDED(
-        "payment_due_at") "FOR UPDATE SKIP LOCKED))"};
+    "SELECT order_id FROM orders.orders WHERE state = 'awaiting_payment' "
+    "AND orders.lease_is_stranded(payment_due_at) FOR UPDATE SKIP LOCKED))"};
 
 constexpr postgres::Statement kPaymentBacklog{
     "SELECT count(*) AS orders, "
     "greatest(extract(epoch FROM now() - min(payment_due_at)) * 1000, 0)::bigint AS overdue_ms "
     "FROM orders.orders WHERE state = 'awaiting_payment'"};
-
-AwaitingOrder awaiting_order_of(const postgres::Row& row) {
-  return {{row.text("order_id")},     row.int64("revision"),       row.bytes("submit_bytes"),
-          row.bytes("clock"),         row.boolean("needs_review"), row.boolean("expired"),
-          row.int64("payment_calls"), row.int64("payment_wakeups")};
-}
-
-std::optional<AwaitingOrder> only_awaiting_order(const postgres::Result& rows) {
-  return rows.empty() ? std::nullopt : std::optional(awaiting_order_of(rows[0]));
-}
 
 // Commits without waiting for the disk. If a crash loses a change of the schedule, a call is only
 // repeated.
@@ -122,9 +120,7 @@ absl::StatusOr<std::vector<AwaitingOrder>> lease_awaiting_orders(postgres::Pool&
       const auto rows,
       update_schedule(pool, kLeaseAwaiting, {woken_max, polls_max, lease_ms}, deadline));
   if (!rows.empty()) BOOKSTORE_CRASH_AFTER(kPaymentLease);
-  std::vector<AwaitingOrder> leased;
-  for (const postgres::Row& row : rows) leased.push_back(awaiting_order_of(row));
-  return leased;
+  return postgres::undamaged<AwaitingOrder>(rows);
 }
 
 absl::StatusOr<bool> reschedule_payment(postgres::Pool& pool, const AwaitingOrder& order,
@@ -136,7 +132,8 @@ absl::StatusOr<bool> reschedule_payment(postgres::Pool& pool, const AwaitingOrde
       update_schedule(pool, kReschedulePayment,
                       {order.order_id.value, order.calls, order.wakeups, delay_ms, urgent ? 1 : 0},
                       deadline));
-  return !rows.empty() && rows[0].boolean("due");
+  if (rows.empty()) return false;
+  return postgres::one<bool>(rows);
 }
 
 absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const base::OrderId& order_id,
@@ -151,17 +148,14 @@ absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const base::OrderId&
 absl::StatusOr<std::optional<AwaitingOrder>> read_awaiting_order(postgres::Pool& pool,
                                                                  const base::OrderId& order_id,
                                                                  base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kReadAwaiting, {order_id.value}, deadline));
-  return only_awaiting_order(rows);
+  return postgres::maybe_one<AwaitingOrder>(pool.query(kReadAwaiting, {order_id.value}, deadline));
 }
 
 absl::StatusOr<std::optional<AwaitingOrder>> reserve_payment_read(postgres::Pool& pool,
                                                                   const base::OrderId& order_id,
                                                                   base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows, update_schedule(pool, kReservePaymentRead, {order_id.value}, deadline));
-  return only_awaiting_order(rows);
+  return postgres::maybe_one<AwaitingOrder>(
+      update_schedule(pool, kReservePaymentRead, {order_id.value}, deadline));
 }
 
 absl::StatusOr<std::optional<int32_t>> Store::end_payment_wait(const ReviewDecision& decision,
@@ -189,9 +183,9 @@ absl::StatusOr<std::vector<std::optional<int32_t>>> Store::end_payment_waits(
                   deadline));
   BOOKSTORE_CRASH_AFTER(kPaymentOutcome);
   std::vector<std::optional<int32_t>> attempts(decisions.size());
-  for (const postgres::Row& row : rows)
-    attempts[static_cast<size_t>(row.int64("number") - 1)] =
-        static_cast<int32_t>(row.int64("attempt"));
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
+    postgres::decode(row, "attempt", attempts[static_cast<size_t>(row.int64("number") - 1)]);
+  }));
   return attempts;
 }
 
@@ -203,9 +197,10 @@ absl::StatusOr<PaymentBacklog> trim_payment_backlog(postgres::Pool& pool, int64_
   batch.add(kResetStrandedPayments, {});
   const size_t backlog = batch.add(kPaymentBacklog, {});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  return PaymentBacklog{results[backlog][0].int64("orders"),
-                        results[backlog][0].int64("overdue_ms"),
-                        static_cast<int64_t>(results[surplus].affected())};
+  BOOKSTORE_ASSIGN_OR_RETURN(PaymentBacklog counts,
+                             postgres::one<PaymentBacklog>(results[backlog]));
+  counts.expired_early = results[surplus].affected();
+  return counts;
 }
 
 }  // namespace bookstore::orders

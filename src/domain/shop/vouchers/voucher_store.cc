@@ -1,83 +1,75 @@
 #include "shop/vouchers/voucher_store.h"
 
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::shop {
+
+BOOST_DESCRIBE_STRUCT(Voucher, (),
+                      (code, currency, amount_minor, percentage_basis_points, minimum_minor,
+                       expires_at_ms, uses_max, excluded_book_ids, disabled, uses))
+BOOST_DESCRIBE_STRUCT(StoredVoucher, (), (id, revision, created_at_ms, voucher, excluded_titles))
+
 namespace {
 
 using postgres::Statement;
 using Outcome = VoucherResult::Outcome;
 
-// Read by voucher_of(), together with a column `uses`.
-#define VOUCHER_COLUMNS                                                              \
-  "code, currency, amount_minor, percentage_basis_points, minimum_minor, uses_max, " \
-  "(extract(epoch FROM expires_at) * 1000)::bigint AS expires_at_ms, excluded_book_ids, disabled"
-#define USES_OF_VOUCHER "SELECT FROM orders.voucher_use WHERE voucher_code = v.code"
-// Read by stored_voucher_of().
-#define STORED_VOUCHER_COLUMNS                                                              \
-  VOUCHER_COLUMNS                                                                           \
-  ", voucher_id, revision, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, " \
-  "(SELECT count(*) FROM (" USES_OF_VOUCHER                                                 \
-  ") AS u) AS uses, "                                                                       \
-  "ARRAY(SELECT coalesce((SELECT title FROM catalogue.book b WHERE b.book_id = e.id), '') " \
-  " FROM unnest(excluded_book_ids) WITH ORDINALITY AS e(id, number) ORDER BY number) AS titles"
-// The columns and the values of voucher_params().
-#define WRITTEN_COLUMNS                                                                    \
-  "currency, amount_minor, percentage_basis_points, minimum_minor, expires_at, uses_max, " \
-  "excluded_book_ids, disabled"
-#define WRITTEN_VALUES                                                                         \
-  "$1::text, $2::bigint, $3::int, $4::bigint, to_timestamp($5::bigint / 1000.0), $6::bigint, " \
-  "$7::text[], $8::boolean"
+constexpr Statement kFindVoucher{R"(
+  SELECT voucher_id, code, currency, amount_minor, percentage_basis_points, minimum_minor, uses_max,
+    expires_at, excluded_book_ids, disabled,
+    (SELECT count(*) FROM (SELECT FROM orders.voucher_use WHERE voucher_code = v.code
+                           LIMIT coalesce(v.uses_max, 0)) u) AS uses
+  FROM orders.voucher v WHERE code = $1 AND NOT disabled)"};
 
-constexpr Statement kFindVoucher{"SELECT " VOUCHER_COLUMNS
-                                 ", (SELECT count(*) FROM (" USES_OF_VOUCHER
-                                 " LIMIT coalesce(v.uses_max, 0)) AS u) AS uses "
-                                 "FROM orders.voucher v WHERE code = $1 AND NOT disabled"};
-constexpr Statement kListVouchers{"SELECT " STORED_VOUCHER_COLUMNS
-                                  " FROM orders.voucher v WHERE voucher_id < $1 "
-                                  "AND strpos(code, $2) > 0 ORDER BY voucher_id DESC LIMIT $3"};
-constexpr Statement kReadVoucher{"SELECT " STORED_VOUCHER_COLUMNS
-                                 " FROM orders.voucher v WHERE voucher_id = $1"};
+constexpr char kStoredVoucherColumns[] = R"(
+  voucher_id AS id, code, currency, amount_minor, percentage_basis_points, minimum_minor, uses_max,
+  expires_at, excluded_book_ids, disabled, revision, created_at,
+  (SELECT count(*) FROM orders.voucher_use WHERE voucher_code = v.code) AS uses,
+  ARRAY(SELECT coalesce((SELECT title FROM catalogue.book b WHERE b.book_id = e.id), '')
+        FROM unnest(excluded_book_ids) WITH ORDINALITY AS e(id, number) ORDER BY number)
+    AS excluded_titles )";
+
+constexpr postgres::JoinedStatement kListVouchers{"SELECT ", kStoredVoucherColumns, R"(
+  FROM orders.voucher v WHERE voucher_id < $1 AND strpos(code, $2) > 0
+  ORDER BY voucher_id DESC LIMIT $3)"};
+constexpr postgres::JoinedStatement kReadVoucher{"SELECT ", kStoredVoucherColumns,
+                                                 "FROM orders.voucher v WHERE voucher_id = $1"};
+
 // Concurrent inserts may exceed the maximum by their number, which is harmless.
-constexpr Statement kInsertVoucher{"INSERT INTO orders.voucher AS v (" WRITTEN_COLUMNS
-                                   ", code) SELECT " WRITTEN_VALUES
-                                   ", $9::text WHERE (SELECT count(*) FROM orders.voucher) < $10 "
-                                   "RETURNING " STORED_VOUCHER_COLUMNS};
-constexpr Statement kReplaceVoucher{
-    "UPDATE orders.voucher v SET (" WRITTEN_COLUMNS ") = (" WRITTEN_VALUES
-    "), revision = revision + 1 WHERE voucher_id = $9 AND revision = coalesce($10, revision) "
-    "RETURNING " STORED_VOUCHER_COLUMNS};
+constexpr postgres::JoinedStatement kInsertVoucher{
+    R"(
+  INSERT INTO orders.voucher AS v (currency, amount_minor, percentage_basis_points, minimum_minor,
+    expires_at, uses_max, excluded_book_ids, disabled, code)
+  SELECT $1::text, $2::bigint, $3::int, $4::bigint, to_timestamp($5::bigint / 1000.0), $6::bigint,
+    $7::text[], $8::boolean, $9::text
+  WHERE (SELECT count(*) FROM orders.voucher) < $10 RETURNING )",
+    kStoredVoucherColumns,
+};
+constexpr postgres::JoinedStatement kReplaceVoucher{
+    R"(
+  UPDATE orders.voucher v
+  SET currency = $1, amount_minor = $2, percentage_basis_points = $3, minimum_minor = $4,
+    expires_at = to_timestamp($5::bigint / 1000.0), uses_max = $6, excluded_book_ids = $7,
+    disabled = $8, revision = revision + 1
+  WHERE voucher_id = $9 AND revision = coalesce($10, revision) RETURNING )",
+    kStoredVoucherColumns,
+};
 constexpr Statement kDisableVoucher{
     "UPDATE orders.voucher SET disabled = true, revision = revision + (NOT disabled)::int "
     "WHERE voucher_id = $1"};
 constexpr Statement kDeleteUnusedVoucher{
-    "DELETE FROM orders.voucher v WHERE voucher_id = $1 AND NOT EXISTS (" USES_OF_VOUCHER ")"};
+    "DELETE FROM orders.voucher v WHERE voucher_id = $1 "
+    "AND NOT EXISTS (SELECT FROM orders.voucher_use WHERE voucher_code = v.code)"};
 constexpr Statement kFindBookIds{
     "SELECT name, b.book_id FROM unnest($1::text[]) AS name, LATERAL ("
     " SELECT book_id FROM catalogue.book WHERE book_id = name "
     " UNION SELECT book_id FROM catalogue.book WHERE isbn13 = name) AS b ORDER BY 2"};
 
-Voucher voucher_of(const postgres::Row& row) {
-  return {.code = row.text("code"),
-          .currency = row.text("currency"),
-          .amount_minor = row.int64("amount_minor"),
-          .percentage_basis_points = static_cast<int32_t>(row.int64("percentage_basis_points")),
-          .minimum_minor = row.int64("minimum_minor"),
-          .expires_at_ms = row.maybe_int64("expires_at_ms"),
-          .uses_max = row.maybe_int64("uses_max"),
-          .excluded_book_ids = row.texts("excluded_book_ids"),
-          .disabled = row.boolean("disabled"),
-          .uses = row.int64("uses")};
-}
-
-StoredVoucher stored_voucher_of(const postgres::Row& row) {
-  return {row.int64("voucher_id"), row.int64("revision"), row.int64("created_ms"), voucher_of(row),
-          row.texts("titles")};
-}
-
-VoucherResult result_of(const postgres::Result& rows, Outcome if_empty) {
-  if (rows.empty()) return {if_empty};
-  return {Outcome::kDone, stored_voucher_of(rows[0])};
+absl::StatusOr<VoucherResult> result_of(const postgres::Result& rows, Outcome if_empty) {
+  if (rows.empty()) return VoucherResult{if_empty};
+  BOOKSTORE_ASSIGN_OR_RETURN(auto stored, postgres::one<StoredVoucher>(rows));
+  return VoucherResult{Outcome::kDone, std::move(stored)};
 }
 
 std::vector<postgres::Param> voucher_params(const Voucher& voucher, postgres::Param ninth,
@@ -92,20 +84,14 @@ std::vector<postgres::Param> voucher_params(const Voucher& voucher, postgres::Pa
 
 absl::StatusOr<std::optional<Voucher>> find_voucher(postgres::Pool& pool, const std::string& code,
                                                     base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kFindVoucher, {code}, deadline));
-  if (rows.empty()) return std::optional<Voucher>();
-  return std::optional(voucher_of(rows[0]));
+  return postgres::maybe_one<Voucher>(pool.query(kFindVoucher, {code}, deadline));
 }
 
 absl::StatusOr<std::vector<StoredVoucher>> list_vouchers(postgres::Pool& pool,
                                                          const VoucherQuery& query,
                                                          base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows,
+  return postgres::all<StoredVoucher>(
       pool.query(kListVouchers, {query.before_id, query.code_part, query.limit}, deadline));
-  std::vector<StoredVoucher> vouchers;
-  for (const postgres::Row& row : rows) vouchers.push_back(stored_voucher_of(row));
-  return vouchers;
 }
 
 absl::StatusOr<VoucherResult> read_voucher(postgres::Pool& pool, int64_t id,
@@ -129,7 +115,7 @@ absl::StatusOr<VoucherResult> replace_voucher(postgres::Pool& pool, int64_t id,
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
       pool.query(kReplaceVoucher, voucher_params(voucher, id, revision), deadline));
-  if (!rows.empty()) return VoucherResult{Outcome::kDone, stored_voucher_of(rows[0])};
+  if (!rows.empty()) return result_of(rows, Outcome::kNoSuchVoucher);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto current, pool.query(kReadVoucher, {id}, deadline));
   return VoucherResult{current.empty() ? Outcome::kNoSuchVoucher : Outcome::kRevisionMismatch};
 }
@@ -151,7 +137,9 @@ absl::StatusOr<std::map<std::string, std::vector<std::string>>> find_book_ids(
     postgres::Pool& pool, const std::vector<std::string>& names, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kFindBookIds, {names}, deadline));
   std::map<std::string, std::vector<std::string>> ids;
-  for (const postgres::Row& row : rows) ids[row.text("name")].push_back(row.text("book_id"));
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
+    ids[row.text("name")].push_back(row.text("book_id"));
+  }));
   return ids;
 }
 

@@ -66,7 +66,7 @@ class FraudAdminTest : public testing::Test {
   }
   static int64_t rows_of(const std::string& table) {
     const std::string query = "SELECT count(*) AS n FROM " + table;
-    return pool().query({query}, {}, deadline()).value()[0].int64("n");
+    return pool().query({query}, {}, deadline()).value().row_or_die().int64("n");
   }
   template <class Method>
   absl::StatusOr<typename Method::Reply> call(const Method& method,

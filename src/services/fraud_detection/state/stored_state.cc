@@ -7,6 +7,7 @@
 #include "fraud_detection/store/assessments.h"
 #include "fraud_detection/store/labels.h"
 #include "fraud_detection/store/lists.h"
+#include "postgres/decode.h"
 #include "postgres/outage_log.h"
 #include "telemetry/log.h"
 
@@ -16,14 +17,15 @@ namespace {
 constexpr base::DurationMs kRevisionPollMs = 1'000;
 constexpr base::DurationMs kReloadTimeoutMs = 5'000;
 
-constexpr postgres::Statement kRevision{"SELECT max(token::text) AS token FROM fraud.revision"};
+constexpr postgres::Statement kRevision{
+    "SELECT coalesce(max(token::text), '') FROM fraud.revision"};
 
 postgres::OutageLog& reload_outages() {
   static auto& log = *new postgres::OutageLog("fraud_reload_failed", "fraud_reload_resumed");
   return log;
 }
 
-// The table's constraints guarantee that the list and the subject are specified.
+// The store returns only entries whose list and subject are specified.
 ListEntry to_list_entry(const store::StoredEntry& stored) {
   const bool blocks = stored.entry.list() == contracts::fraud::LIST_KIND_BLOCK;
   return {.list = blocks ? List::kBlock : List::kAllow,
@@ -77,8 +79,8 @@ absl::Status StoredState::refresh(base::Deadline deadline) {
 
 absl::Status StoredState::reload_if_changed(base::Deadline deadline) {
   // The revision is read first, so a change during the reload causes another reload.
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto revision, pool_.query(kRevision, {}, deadline));
-  const std::string token(revision[0].raw("token"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto token,
+                             postgres::one<std::string>(pool_.query(kRevision, {}, deadline)));
   if (!token.empty() && token == revision_) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto frauds,
                              store::read_confirmed_frauds(pool_, kFraudsMax, deadline));

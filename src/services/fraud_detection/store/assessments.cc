@@ -7,6 +7,7 @@
 #include "base/ids.h"
 #include "fraud_detection/store/sql.h"
 #include "json/json.h"
+#include "postgres/decode.h"
 
 namespace bookstore::fraud_detection::store {
 namespace {
@@ -45,7 +46,7 @@ constexpr postgres::Statement kOrderPage{
     " ORDER BY a.at_ms DESC, a.order_id DESC LIMIT $4"};
 // A wrong date must not delete the labels and the block list (docs/adr/0103).
 constexpr postgres::Statement kPlausibleNow{
-    "SELECT least($1::bigint, (extract(epoch FROM latest) * 1000)::bigint) AS now_ms"
+    "SELECT least(to_timestamp($1::bigint / 1000.0), latest)"
     " FROM orders.published_retention_clock"};
 constexpr postgres::Statement kDeleteExpired{
     "WITH assessments AS (DELETE FROM fraud.assessment WHERE order_id = ANY(ARRAY("
@@ -180,8 +181,7 @@ absl::Status write_assessments(postgres::Pool& pool, std::span<const Assessment>
 absl::StatusOr<std::optional<Assessment>> read_assessment(postgres::Pool& pool,
                                                           const std::string& order_id,
                                                           base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kAssessmentOfOrder, {order_id}, deadline));
-  return rows.empty() ? std::nullopt : std::optional(assessment_of(rows[0]));
+  return postgres::maybe_one(pool.query(kAssessmentOfOrder, {order_id}, deadline), assessment_of);
 }
 
 absl::StatusOr<std::vector<StoredOrder>> read_orders(postgres::Pool& pool,
@@ -194,11 +194,11 @@ absl::StatusOr<std::vector<StoredOrder>> read_orders(postgres::Pool& pool,
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto rows, pool.query(kOrderPage, {range.from_ms, before_ms, before_id, limit},
                                     base::Deadline::after(pool.clock(), kOrderPageTimeoutMs)));
-    for (const postgres::Row& row : rows) {
+    BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
       orders.push_back({assessment_of(row),
                         row.is_null("fraud") ? std::nullopt : std::optional(row.boolean("fraud")),
                         row.maybe_int64("known_at_ms").value_or(0)});
-    }
+    }));
     if (rows.rows() < limit) break;
     before_ms = orders.back().assessment.at_ms;
     before_id = orders.back().assessment.order_id;
@@ -209,14 +209,14 @@ absl::StatusOr<std::vector<StoredOrder>> read_orders(postgres::Pool& pool,
 
 absl::StatusOr<int64_t> delete_expired(postgres::Pool& pool, base::WallMs now_ms,
                                        base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto plausible, pool.query(kPlausibleNow, {now_ms}, deadline));
-  now_ms = plausible[0].int64("now_ms");
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      now_ms, postgres::one<base::WallMs>(pool.query(kPlausibleNow, {now_ms}, deadline)));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
   postgres::Batch batch(*lease);
   batch.add(kLockExclusive, {});
   batch.add(kDeleteExpired, {now_ms - kRetentionMs, now_ms, kExpiredRowsMax});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  return results.back()[0].int64("deleted");
+  return postgres::one<int64_t>(results.back());
 }
 
 }  // namespace bookstore::fraud_detection::store

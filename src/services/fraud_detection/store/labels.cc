@@ -4,6 +4,7 @@
 #include "base/ids.h"
 #include "fraud_detection/store/assessments.h"
 #include "fraud_detection/store/sql.h"
+#include "postgres/decode.h"
 
 namespace bookstore::fraud_detection::store {
 namespace {
@@ -18,12 +19,24 @@ constexpr std::array<std::string_view, 3> kLabelSources = {"chargeback", "refund
 
 // Returns one row per order id, in the same order.
 constexpr postgres::Statement kOrdersToLabel{
-    "SELECT o.ordered_at_ms, o.anonymised, l.fraud, l.source, l.known_at_ms,"
+    "SELECT n.order_id, o.ordered_at_ms, o.anonymised, l.fraud, l.source, l.known_at_ms,"
     " EXISTS (SELECT FROM fraud.assessment a WHERE a.order_id = n.order_id OFFSET 0) AS assessed"
     " FROM unnest($1::text[]) WITH ORDINALITY AS n (order_id, position)"
     " LEFT JOIN LATERAL (SELECT * FROM orders.published_order_times"
     "  WHERE order_id = n.order_id OFFSET 0) o ON true"
     " LEFT JOIN fraud.label l ON l.order_id = n.order_id ORDER BY n.position"};
+
+struct OrderToLabel {
+  std::optional<base::WallMs> ordered_at_ms;  // Empty if the order does not exist.
+  std::optional<bool> anonymised;
+  bool assessed = false;
+  std::optional<bool> fraud;  // This and the next two are empty if the order has no label.
+  std::optional<std::string> source;
+  std::optional<base::WallMs> known_at_ms;
+};
+BOOST_DESCRIBE_STRUCT(OrderToLabel, (),
+                      (ordered_at_ms, anonymised, assessed, fraud, source, known_at_ms))
+
 // Also deletes the allow entries that would approve further orders of a confirmed fraud.
 constexpr postgres::Statement kUpsertLabels{
     "WITH stored AS ("
@@ -70,14 +83,13 @@ struct LabelProblem {
   const char* message;
 };
 
-// `order` is a row of kOrdersToLabel.
-std::optional<LabelProblem> problem_of(const Label& label, const postgres::Row& order,
+std::optional<LabelProblem> problem_of(const Label& label, const OrderToLabel& order,
                                        base::WallMs now_ms) {
-  if (order.is_null("ordered_at_ms"))
+  if (!order.ordered_at_ms)
     return {{"order_id", "unknown_order", "There is no order with this id."}};
-  if (order.boolean("anonymised"))
+  if (order.anonymised == true)
     return {{"order_id", "order_anonymised", "The personal data of this order has been erased."}};
-  const base::WallMs ordered_at_ms = order.int64("ordered_at_ms");
+  const base::WallMs ordered_at_ms = *order.ordered_at_ms;
   if (ordered_at_ms < now_ms - kRetentionMs)
     return {{"order_id", "order_too_old", "Labels are kept only for orders of the last 396 days."}};
   if (name_of(label.source(), kLabelSources).empty())
@@ -87,8 +99,8 @@ std::optional<LabelProblem> problem_of(const Label& label, const postgres::Row& 
   // A date without a time is the start of that day.
   if (label.known_at_ms() != 0 && label.known_at_ms() < ordered_at_ms - kDayMs)
     return {{"known_at", "invalid", "Must not be before the order was placed."}};
-  if (label.source() == contracts::fraud::LABEL_SOURCE_REVIEW && !order.is_null("fraud") &&
-      order.boolean("fraud") && order.raw("source") != "review") {
+  if (label.source() == contracts::fraud::LABEL_SOURCE_REVIEW && order.fraud == true &&
+      order.source != "review") {
     return {{"order_id", "label_protected",
              "A review cannot replace this order's fraud label from a chargeback or refund. If "
              "that label is wrong, withdraw it first."}};
@@ -96,7 +108,7 @@ std::optional<LabelProblem> problem_of(const Label& label, const postgres::Row& 
   return std::nullopt;
 }
 
-PutLabelsReply check_labels(std::span<const NewLabel> labels, const postgres::Result& orders,
+PutLabelsReply check_labels(std::span<const NewLabel> labels, std::span<const OrderToLabel> orders,
                             base::WallMs now_ms) {
   PutLabelsReply reply;
   absl::flat_hash_set<std::string> seen;
@@ -117,24 +129,24 @@ PutLabelsReply check_labels(std::span<const NewLabel> labels, const postgres::Re
 // Counts valid labels in `reply`, and returns the parameters of kUpsertLabels for those that differ
 // from the stored ones.
 std::vector<postgres::Param> changed_labels(std::span<const NewLabel> labels,
-                                            const postgres::Result& orders, base::WallMs now_ms,
-                                            PutLabelsReply& reply) {
+                                            std::span<const OrderToLabel> orders,
+                                            base::WallMs now_ms, PutLabelsReply& reply) {
   std::vector<std::string_view> ids, frauds, sources, operators;
   std::vector<int64_t> ordered, known, emails, addresses, recipients;
   for (size_t i = 0; i < labels.size(); ++i) {
     const Label& label = labels[i].label;
-    const postgres::Row stored = orders[i];
+    const OrderToLabel& stored = orders[i];
     const std::string_view source = name_of(label.source(), kLabelSources);
-    const base::WallMs ordered_at_ms = stored.int64("ordered_at_ms");
+    const base::WallMs ordered_at_ms = *stored.ordered_at_ms;
     // Never after now, so that the label counts at once.
     const base::WallMs known_at_ms =
         label.known_at_ms() == 0 ? now_ms
                                  : std::min(now_ms, std::max(label.known_at_ms(), ordered_at_ms));
-    if (!stored.boolean("assessed")) reply.set_without_assessment(reply.without_assessment() + 1);
-    if (stored.is_null("fraud")) {
+    if (!stored.assessed) reply.set_without_assessment(reply.without_assessment() + 1);
+    if (!stored.fraud.has_value()) {
       reply.set_added(reply.added() + 1);
-    } else if (stored.boolean("fraud") == label.fraud() && stored.raw("source") == source &&
-               (label.known_at_ms() == 0 || stored.int64("known_at_ms") == known_at_ms)) {
+    } else if (stored.fraud == label.fraud() && stored.source == source &&
+               (label.known_at_ms() == 0 || stored.known_at_ms == known_at_ms)) {
       reply.set_unchanged(reply.unchanged() + 1);
       continue;
     } else {
@@ -164,7 +176,8 @@ absl::StatusOr<PutLabelsReply> put_labels(postgres::Pool& pool, std::span<const 
   PutLabelsReply reply;
   const auto put = [&](postgres::Transaction& transaction) -> absl::Status {
     const base::WallMs now_ms = pool.clock().wall_ms();
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto orders, transaction.query(kOrdersToLabel, {ids}));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto orders, postgres::all<OrderToLabel>(transaction.query(kOrdersToLabel, {ids})));
     reply = check_labels(labels, orders, now_ms);
     if (reply.errors_size() > 0) return absl::OkStatus();
     std::vector<postgres::Param> changed = changed_labels(labels, orders, now_ms, reply);
@@ -178,8 +191,7 @@ absl::StatusOr<PutLabelsReply> put_labels(postgres::Pool& pool, std::span<const 
 
 absl::StatusOr<std::optional<Label>> read_label(postgres::Pool& pool, const std::string& order_id,
                                                 base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kLabelOfOrder, {order_id}, deadline));
-  return rows.empty() ? std::nullopt : std::optional(label_of(rows[0]));
+  return postgres::maybe_one(pool.query(kLabelOfOrder, {order_id}, deadline), label_of);
 }
 
 absl::StatusOr<std::optional<Label>> withdraw_label(postgres::Pool& pool,
@@ -187,9 +199,9 @@ absl::StatusOr<std::optional<Label>> withdraw_label(postgres::Pool& pool,
                                                     base::Deadline deadline) {
   std::optional<Label> label;
   BOOKSTORE_RETURN_IF_ERROR(change(pool, deadline, [&](postgres::Transaction& transaction) {
-    const auto rows = transaction.query(kDeleteLabel, {order_id});
-    label = rows.ok() && !rows->empty() ? std::optional(label_of((*rows)[0])) : std::nullopt;
-    return rows.status();
+    const auto deleted = postgres::maybe_one(transaction.query(kDeleteLabel, {order_id}), label_of);
+    label = deleted.value_or(std::nullopt);
+    return deleted.status();
   }));
   return label;
 }
@@ -198,14 +210,17 @@ absl::StatusOr<contracts::fraud::ListLabelsReply> list_labels(postgres::Pool& po
                                                               const std::string& cursor,
                                                               size_t limit,
                                                               base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kLabelPage, {cursor, limit + 1}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto labels,
+      postgres::all(pool.query(kLabelPage, {cursor, limit + 1}, deadline), label_of));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto counts, pool.query(kLabelCounts, {}, deadline));
   contracts::fraud::ListLabelsReply reply;
-  for (size_t i = 0; i < std::min(limit, rows.rows()); ++i) *reply.add_labels() = label_of(rows[i]);
-  if (rows.rows() > limit) reply.set_next_cursor(rows[limit - 1].text("order_id"));
-  reply.set_fraud_count(static_cast<uint32_t>(counts[0].int64("frauds")));
-  reply.set_genuine_count(static_cast<uint32_t>(counts[0].int64("genuine")));
+  for (size_t i = 0; i < std::min(limit, labels.size()); ++i) *reply.add_labels() = labels[i];
+  if (labels.size() > limit) reply.set_next_cursor(labels[limit - 1].order_id());
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(counts, [&](const postgres::Row& row) {
+    reply.set_fraud_count(static_cast<uint32_t>(row.int64("frauds")));
+    reply.set_genuine_count(static_cast<uint32_t>(row.int64("genuine")));
+  }));
   return reply;
 }
 
@@ -213,11 +228,9 @@ absl::StatusOr<std::vector<ConfirmedFraud>> read_confirmed_frauds(postgres::Pool
                                                                   size_t limit,
                                                                   base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kConfirmedFrauds, {limit}, deadline));
-  std::vector<ConfirmedFraud> frauds;
-  for (const postgres::Row& row : rows) {
-    frauds.push_back({.keys = read_keys(row), .known_ms = row.int64("known_at_ms")});
-  }
-  return frauds;
+  return postgres::undamaged<ConfirmedFraud>(rows, [](const postgres::Row& row) {
+    return ConfirmedFraud{.keys = read_keys(row), .known_ms = row.int64("known_at_ms")};
+  });
 }
 
 }  // namespace bookstore::fraud_detection::store

@@ -1,6 +1,7 @@
 #include "fraud_detection/store/lists.h"
 
 #include "fraud_detection/store/sql.h"
+#include "postgres/decode.h"
 
 namespace bookstore::fraud_detection::store {
 namespace {
@@ -11,8 +12,15 @@ constexpr postgres::Statement kEntryPreconditions{
     "SELECT count(*) AS others,"
     " $4 = '' OR EXISTS (SELECT FROM fraud.assessment WHERE order_id = $4) AS order_exists"
     " FROM fraud.list_entry WHERE (subject, key) <> ($1, $2) AND expires_at_ms > $3"};
+
+struct EntryPreconditions {
+  size_t others = 0;
+  bool order_exists = false;
+};
+BOOST_DESCRIBE_STRUCT(EntryPreconditions, (), (others, order_exists))
+
 constexpr postgres::Statement kStrongerBlock{
-    "SELECT id, expires_at_ms FROM fraud.list_entry WHERE subject = $1 AND key = $2"
+    "SELECT * FROM fraud.list_entry WHERE subject = $1 AND key = $2"
     " AND list = 'block' AND expires_at_ms > $3"};
 constexpr postgres::Statement kDeleteEntryOfSubject{
     "DELETE FROM fraud.list_entry WHERE subject = $1 AND key = $2"};
@@ -32,6 +40,8 @@ StoredEntry entry_of(const postgres::Row& row) {
   entry.set_id(row.int64("id"));
   entry.set_list(value_of<contracts::fraud::ListKind>(row.raw("list"), kListNames));
   entry.set_subject(value_of<contracts::fraud::Subject>(row.raw("subject"), kSubjectNames));
+  if (entry.list() == 0) row.reject("list", "has an invalid value");
+  if (entry.subject() == 0) row.reject("subject", "has an invalid value");
   entry.set_order_id(row.text("order_id"));
   entry.set_note(row.text("note"));
   entry.set_created_by(row.text("created_by"));
@@ -52,22 +62,22 @@ absl::StatusOr<std::optional<StoredEntry>> put_list_entry(postgres::Pool& pool,
   std::optional<StoredEntry> stored;
   const auto put = [&](postgres::Transaction& transaction) -> absl::Status {
     stored.reset();
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto checks,
-        transaction.query(kEntryPreconditions, {subject, key, now_ms, entry.order_id()}));
-    if (!checks[0].boolean("order_exists")) return absl::NotFoundError("the order was erased");
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto checks,
+                               postgres::one<EntryPreconditions>(transaction.query(
+                                   kEntryPreconditions, {subject, key, now_ms, entry.order_id()})));
+    if (!checks.order_exists) return absl::NotFoundError("the order was erased");
     const base::WallMs blocks_until_ms =
         entry.list() == contracts::fraud::LIST_KIND_BLOCK ? entry.expires_at_ms() : now_ms;
     BOOKSTORE_ASSIGN_OR_RETURN(const auto blocks,
                                transaction.query(kStrongerBlock, {subject, key, blocks_until_ms}));
     if (!blocks.empty()) {
+      BOOKSTORE_ASSIGN_OR_RETURN(const StoredEntry block, postgres::one(blocks, entry_of));
       return absl::AlreadyExistsError(
-          "entry " + std::to_string(blocks[0].int64("id")) + " blocks this " +
-          std::string(subject) + " until " +
-          base::format_rfc3339(blocks[0].int64("expires_at_ms")).substr(0, 10) +
+          "entry " + std::to_string(block.entry.id()) + " blocks this " + std::string(subject) +
+          " until " + base::format_rfc3339(block.entry.expires_at_ms()).substr(0, 10) +
           "; remove that entry first");
     }
-    if (static_cast<size_t>(checks[0].int64("others")) >= kListEntriesMax) return absl::OkStatus();
+    if (checks.others >= kListEntriesMax) return absl::OkStatus();
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kDeleteEntryOfSubject, {subject, key}).status());
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto rows,
@@ -75,7 +85,7 @@ absl::StatusOr<std::optional<StoredEntry>> put_list_entry(postgres::Pool& pool,
             kInsertEntry,
             {name_of(entry.list(), kListNames), subject, key, static_cast<int64_t>(added.key_id),
              entry.order_id(), entry.note(), entry.created_by(), now_ms, entry.expires_at_ms()}));
-    stored = entry_of(rows[0]);
+    BOOKSTORE_ASSIGN_OR_RETURN(stored, postgres::one(rows, entry_of));
     return absl::OkStatus();
   };
   BOOKSTORE_RETURN_IF_ERROR(change(pool, deadline, put));
@@ -86,9 +96,9 @@ absl::StatusOr<std::optional<StoredEntry>> remove_list_entry(postgres::Pool& poo
                                                              base::Deadline deadline) {
   std::optional<StoredEntry> removed;
   BOOKSTORE_RETURN_IF_ERROR(change(pool, deadline, [&](postgres::Transaction& transaction) {
-    const auto rows = transaction.query(kDeleteEntry, {id});
-    removed = rows.ok() && !rows->empty() ? std::optional(entry_of((*rows)[0])) : std::nullopt;
-    return rows.status();
+    const auto deleted = postgres::maybe_one(transaction.query(kDeleteEntry, {id}), entry_of);
+    removed = deleted.value_or(std::nullopt);
+    return deleted.status();
   }));
   return removed;
 }
@@ -98,9 +108,7 @@ absl::StatusOr<std::vector<StoredEntry>> read_list_entries(postgres::Pool& pool,
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
       pool.query(kEntryPage, {before_id, pool.clock().wall_ms(), limit}, deadline));
-  std::vector<StoredEntry> entries;
-  for (const postgres::Row& row : rows) entries.push_back(entry_of(row));
-  return entries;
+  return postgres::undamaged(rows, entry_of);
 }
 
 }  // namespace bookstore::fraud_detection::store

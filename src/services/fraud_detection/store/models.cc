@@ -1,16 +1,20 @@
 #include "fraud_detection/store/models.h"
 
 #include "fraud_detection/store/sql.h"
+#include "postgres/decode.h"
 
 namespace bookstore::fraud_detection::store {
+
+BOOST_DESCRIBE_STRUCT(StoredModel, (),
+                      (version, document, created_by, created_at_ms, state_changed_at_ms))
+
 namespace {
 
 constexpr std::array<std::string_view, 3> kModelStates = {"shadow", "active", "retired"};
 
 constexpr postgres::Statement kAllModels{
     "SELECT * FROM fraud.model ORDER BY created_at_ms DESC, version"};
-constexpr postgres::Statement kModelOfVersion{
-    "SELECT document, state FROM fraud.model WHERE version = $1"};
+constexpr postgres::Statement kModelOfVersion{"SELECT * FROM fraud.model WHERE version = $1"};
 constexpr postgres::Statement kRetireModel{
     "UPDATE fraud.model SET state = 'retired', state_changed_at_ms = $2 WHERE state = $1"
     " RETURNING version"};
@@ -23,11 +27,17 @@ constexpr postgres::Statement kInsertShadowModel{
 constexpr postgres::Statement kActivateModel{
     "UPDATE fraud.model SET state = 'active', state_changed_at_ms = $2 WHERE version = $1"};
 
+StoredModel stored_model_of(const postgres::Row& row) {
+  auto model = postgres::as<StoredModel>(row);
+  model.state = value_of<contracts::fraud::ModelState>(row.raw("state"), kModelStates);
+  return model;
+}
+
 // Returns the version of the model that was in `state`, or an empty string.
 absl::StatusOr<std::string> retire(postgres::Transaction& transaction, const char* state,
                                    base::WallMs now_ms) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kRetireModel, {state, now_ms}));
-  return rows.empty() ? std::string() : rows[0].text("version");
+  return rows.empty() ? std::string() : postgres::one<std::string>(rows);
 }
 
 // Like change(), and then deletes the retired models beyond the limit.
@@ -43,26 +53,21 @@ absl::Status change_models(postgres::Pool& pool, base::Deadline deadline, Work w
 
 absl::StatusOr<std::vector<StoredModel>> read_models(postgres::Pool& pool,
                                                      base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kAllModels, {}, deadline));
-  std::vector<StoredModel> models;
-  for (const postgres::Row& row : rows) {
-    models.push_back({row.text("version"), row.text("document"), row.text("created_by"),
-                      value_of<contracts::fraud::ModelState>(row.raw("state"), kModelStates),
-                      row.int64("created_at_ms"), row.int64("state_changed_at_ms")});
-  }
-  return models;
+  return postgres::all(pool.query(kAllModels, {}, deadline), stored_model_of);
 }
 
 absl::Status add_shadow_model(postgres::Pool& pool, const std::string& version,
                               const std::string& document, const std::string& created_by,
                               base::Deadline deadline) {
   return change_models(pool, deadline, [&](auto& transaction, base::WallMs now_ms) -> absl::Status {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto stored, transaction.query(kModelOfVersion, {version}));
-    if (!stored.empty() && stored[0].raw("document") != document) {
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto stored,
+        postgres::maybe_one(transaction.query(kModelOfVersion, {version}), stored_model_of));
+    if (stored && stored->document != document) {
       return absl::AlreadyExistsError("a different model is stored as version " + version +
                                       "; choose another version");
     }
-    if (!stored.empty() && stored[0].raw("state") != "retired") return absl::OkStatus();
+    if (stored && stored->state != contracts::fraud::MODEL_STATE_RETIRED) return absl::OkStatus();
     BOOKSTORE_RETURN_IF_ERROR(retire(transaction, "shadow", now_ms).status());
     return transaction.query(kInsertShadowModel, {version, document, created_by, now_ms}).status();
   });
@@ -72,10 +77,12 @@ absl::StatusOr<std::string> promote_model(postgres::Pool& pool, const std::strin
                                           base::Deadline deadline) {
   std::string previous;
   const auto promote = [&](auto& transaction, base::WallMs now_ms) -> absl::Status {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto stored, transaction.query(kModelOfVersion, {version}));
-    if (stored.empty()) return absl::NotFoundError("no model is stored as version " + version);
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto stored,
+        postgres::maybe_one(transaction.query(kModelOfVersion, {version}), stored_model_of));
+    if (!stored) return absl::NotFoundError("no model is stored as version " + version);
     previous = version;
-    if (stored[0].raw("state") == "active") return absl::OkStatus();
+    if (stored->state == contracts::fraud::MODEL_STATE_ACTIVE) return absl::OkStatus();
     BOOKSTORE_ASSIGN_OR_RETURN(previous, retire(transaction, "active", now_ms));
     return transaction.query(kActivateModel, {version, now_ms}).status();
   };

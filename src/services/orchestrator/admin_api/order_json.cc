@@ -181,6 +181,7 @@ json::Object listed_json(const orders::ListedOrder& order) {
           {"total", {{"currency", order.total.currency}, {"minor", order.total.minor}}},
           {"fulfilment", text_or_null(order.fulfilment)},
           {"customer_name", order.customer_name},
+          {"damage", text_or_null(order.damage)},
           {"fraud_score", number_or_null(order.fraud_score)},
           {"decide_until", time_or_null(order.review_until_ms)}};
 }

@@ -129,8 +129,8 @@ TEST_F(AdminOrderRoutesTest, ReviewChecksRevisionAndStoresOperatorAndReason) {
   EXPECT_EQ(declined.status, 200) << declined.body;
   EXPECT_THAT(declined.body, HasSubstr("\"status\":\"rejected\""));
   const auto row = sql("SELECT reviewed_by, review_note FROM orders.orders");
-  EXPECT_EQ(row[0].text("reviewed_by"), "ada");
-  EXPECT_EQ(row[0].text("review_note"), "a stolen card");
+  EXPECT_EQ(row.row_or_die().text("reviewed_by"), "ada");
+  EXPECT_EQ(row.row_or_die().text("review_note"), "a stolen card");
   EXPECT_EQ(code(post_action("approve")), "not_in_review");
   EXPECT_EQ(code(admin_request("POST", std::string("orders/") + kNoOrder + "/approve")),
             "no_such_order");

@@ -2,23 +2,20 @@
 
 #include <algorithm>
 
+#include "postgres/decode.h"
+
 namespace bookstore::orchestrator {
 namespace {
 
 constexpr postgres::Statement kReadAvailable{
-    "SELECT book_id, free FROM inventory.published_stock WHERE book_id = ANY($1::text[])"};
+    "SELECT book_id, greatest(free, 0) FROM inventory.published_stock "
+    "WHERE book_id = ANY($1::text[])"};
 
 }  // namespace
 
 absl::StatusOr<std::map<std::string, int64_t>> read_available(
     postgres::Pool& pool, const std::vector<std::string>& book_ids, base::Deadline deadline) {
-  const auto rows = pool.query(kReadAvailable, {book_ids}, deadline);
-  if (!rows.ok()) return rows.status();
-  std::map<std::string, int64_t> available;
-  for (const postgres::Row& row : *rows) {
-    available[row.text("book_id")] = std::max<int64_t>(0, row.int64("free"));
-  }
-  return available;
+  return postgres::by_key<int64_t>(pool.query(kReadAvailable, {book_ids}, deadline));
 }
 
 }  // namespace bookstore::orchestrator

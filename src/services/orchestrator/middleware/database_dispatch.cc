@@ -74,7 +74,8 @@ void respond_database_error(http::Exchange& exchange, const absl::Status& status
   telemetry::Throttle("read_failed", "", 5'000)
       .log(telemetry::Level::kWarning, {{"path", has_card_number ? "[card number]" : request.path},
                                         {"reason", base::describe(status)}});
-  respond_error(exchange, "database_unavailable");
+  const bool names_row = absl::IsDataLoss(status) && request.path.starts_with("/admin/");
+  respond_error(exchange, "database_unavailable", names_row ? base::str(status.message()) : "");
 }
 
 }  // namespace bookstore::orchestrator

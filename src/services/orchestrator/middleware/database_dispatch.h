@@ -29,7 +29,8 @@ bool run_on_quote_thread(const RouteContext& context,
                          const std::shared_ptr<http::Exchange>& exchange,
                          std::function<void()> task);
 
-// Responds with 503 `database_unavailable` and logs `status` (rate-limited).
+// Responds with 503 `database_unavailable` and logs `status` (rate-limited). On an admin route, the
+// detail names a damaged row.
 void respond_database_error(http::Exchange& exchange, const absl::Status& status);
 
 }  // namespace bookstore::orchestrator

@@ -42,7 +42,7 @@ TEST_F(CheckoutRouteTest, StoresLanguageButReplaysRegardlessOfIt) {
   };
   const std::string order_id = buy_in("tlh, de-AT;q=0.8, en;q=0.5");
   EXPECT_EQ(buy_in("en"), order_id);
-  EXPECT_EQ(sql("SELECT language FROM orders.orders")[0].maybe_text("language"), "de");
+  EXPECT_EQ(sql("SELECT language FROM orders.orders").row_or_die().maybe_text("language"), "de");
 }
 
 TEST_F(CheckoutRouteTest, QuoteNeedsOnlyValidCountry) {

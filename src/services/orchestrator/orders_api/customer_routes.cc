@@ -31,6 +31,8 @@ json::Object destination_json(const orders::ShippingAddress& destination) {
         std::pair("postal_code", &address.postal_code), std::pair("country", &address.country)}) {
     if (!value->empty()) object[name] = *value;
   }
+  // The schema requires these, also of a damaged address.
+  for (const char* name : {"line1", "country"}) object.emplace(name, "");
   return object;
 }
 
@@ -43,6 +45,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
   }
   json::Object object{{"id", order.id.value}, {"status", orders::to_text(order.state)}};
   if (!order.reason.empty()) object["reason"] = orders::reason_for_buyer(order.reason);
+  if (order.damaged) object["damaged"] = true;
   object["created_at"] = base::format_rfc3339(order.created_at_ms);
   object["updated_at"] = base::format_rfc3339(order.updated_at_ms);
   object["fulfillment"] = {{"status", checkout::fulfillment_status(order.state, order.fulfilment)}};

@@ -17,7 +17,9 @@ class PaidOrderRoutesTest : public BuyerTest {
     return get("/v1/customers/me/orders", {{"Authorization", ada_.authorization}}).body;
   }
   static int64_t stock() {
-    return sql("SELECT initial FROM inventory.stock WHERE book_id = 'dune'")[0].int64("initial");
+    return sql("SELECT initial FROM inventory.stock WHERE book_id = 'dune'")
+        .row_or_die()
+        .int64("initial");
   }
 };
 

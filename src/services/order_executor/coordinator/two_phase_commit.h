@@ -24,7 +24,7 @@ enum class ParticipantState : uint8_t {
   kVotedNo,
   kCommitted,
   kAborted,
-  kPending,  // Payment only: the card provider has not responded yet; retry the call.
+  kPending,  // The card provider has not responded yet, or a row is damaged; retry the call.
   // The call conflicts with the participant's record of the order.
   kProtocolViolation,
   // The call's fence (Raft term) is older than one the participant has seen.

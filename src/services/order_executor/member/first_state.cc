@@ -28,7 +28,7 @@ OrderStateMachine first_state(const cluster_record::ClusterRow& cluster,
   apply(1, Configure{.queue_capacity = UINT64_MAX, .executing_capacity = UINT32_MAX});
   for (const cluster_record::OrderRow& row : rows) {
     const uint64_t index = row.executor_index;
-    if (index <= state.applied_index() + 1 || index + 1 >= cluster.first_index) continue;
+    if (index <= state.applied_index() + 1 || index >= cluster.first_index - 1) continue;
     const bool begun = row.state == State::kExecuting;
     apply(begun ? index - 1 : index, submit_of(row, cluster.first_time_ms));
     if (begun) apply(index, Begin{{row.id}});

@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "payment/refunds/refund_comparison.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
@@ -81,7 +82,8 @@ absl::StatusOr<int64_t> DailyComparison::count_differences(const std::stop_token
         const auto rows,
         pool_.query(kContradictedOperations,
                     {order_ids, intent_ids, kinds, outcomes, reasons, amounts}, deadline));
-    differences += rows[0].int64("n");
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto contradicted, postgres::one<int64_t>(rows));
+    differences += contradicted;
     page_token = page.next_page_token;
   } while (!page_token.empty());
   return differences;

@@ -41,7 +41,7 @@ class IntentPaymentsTest : public IntentFixture {
         {order.order_id + ":authorise", step, kind});
   }
   std::string closed_code() {
-    return sql({"SELECT closed_code FROM executor.cluster"})[0].text("closed_code");
+    return sql({"SELECT closed_code FROM executor.cluster"}).row_or_die().text("closed_code");
   }
   // Simulates a restore: reinserts the payment rows that `copy` selects, and keeps the ledger.
   void restore_rows(postgres::Statement copy) {

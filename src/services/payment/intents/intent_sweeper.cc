@@ -3,9 +3,15 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "payment/intents/intent_steps.h"
+#include "postgres/decode.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::payment {
+
+BOOST_DESCRIBE_STRUCT(IntentSweeper::Backlog, (),
+                      (open_holds, unreleased, oldest_unreleased_seconds, foreign_captures,
+                       foreign_capture_order))
+
 namespace {
 
 constexpr base::DurationMs kIntentSweepTimeoutMs = 10'000;
@@ -14,46 +20,55 @@ constexpr int64_t kUnreleasedWarningSeconds = 300;
 
 // When the order of the row `p` ended unsold, or NULL. This is one primary key lookup per row,
 // which needs that key's collation. A join, or a condition on the state, could scan all orders.
-#define PAYMENT_ENDED_AT                                                                 \
-  " (SELECT CASE WHEN o.state IN ('rejected', 'canceled', 'failed') THEN updated_at END" \
-  "  FROM orders.published_order_states o WHERE o.order_id = p.order_id COLLATE \"default\") "
+constexpr char kPaymentEndedAt[] = R"(
+  (SELECT CASE WHEN o.state IN ('rejected', 'canceled', 'failed') THEN updated_at END
+   FROM orders.published_order_states o WHERE o.order_id = p.order_id COLLATE "default") )";
 
 // Selects candidates; begin_sweep() decides. A time beyond the longest back-off means that the
 // clock was set back.
-constexpr postgres::Statement kClaimDueRows{
+constexpr postgres::JoinedStatement kClaimDueRows{
     "WITH due AS MATERIALIZED (SELECT order_id FROM payment.participant p"
     "  WHERE unfinished AND p.state IN ('preparing', 'prepared', 'aborting')"
     "    AND provider IN ($1, 'sandbox')"
     "    AND (sweep_after IS NULL OR sweep_after <= now()"
     "         OR sweep_after > now() + 2 * $2::float8 * interval '1 millisecond')"
-    "    AND" PAYMENT_ENDED_AT
+    "    AND",
+    kPaymentEndedAt,
     "IS NOT NULL"
     "    AND (SELECT $4::text IS NULL OR $4::text = payment.database_instance())"
     "  ORDER BY sweep_tries, order_id LIMIT $3 FOR UPDATE SKIP LOCKED) "
     "UPDATE payment.participant SET sweep_tries = least(sweep_tries + 1, 1000), sweep_after = now()"
     "  + least(2000 * 2 ^ least(sweep_tries, 20), $2::float8) * interval '1 millisecond' "
     "WHERE order_id = ANY (ARRAY(SELECT order_id FROM due)) RETURNING order_id"};
-constexpr postgres::Statement kReadBacklog{
-    "WITH open AS MATERIALIZED (SELECT order_id, p.state," PAYMENT_ENDED_AT
+constexpr postgres::JoinedStatement kReadBacklog{
+    "WITH open AS MATERIALIZED (SELECT order_id, p.state,", kPaymentEndedAt,
     "AS ended_at,"
     "    CASE WHEN p.state <> 'preparing' THEN ARRAY(SELECT CASE WHEN outcome = 'unknown'"
     "      THEN reason ELSE step || ' ' || outcome END"
     "      FROM payment.ledger l WHERE l.order_id = p.order_id COLLATE \"default\") END AS facts"
     "  FROM payment.participant p WHERE unfinished) "
     "SELECT count(*) FILTER (WHERE state <> 'capture_declined'"
-    "    AND 'authorise approved' = ANY (facts)) AS holds,"
+    "    AND 'authorise approved' = ANY (facts)) AS open_holds,"
     "  count(ended_at) AS unreleased,"
-    "  greatest(extract(epoch FROM now() - min(ended_at)), 0)::bigint AS oldest_seconds,"
+    "  greatest(extract(epoch FROM now() - min(ended_at)), 0)::bigint AS oldest_unreleased_seconds,"
     "  count(*) FILTER (WHERE $1 = ANY (facts)) AS foreign_captures,"
-    "  min(order_id) FILTER (WHERE $1 = ANY (facts)) AS foreign_capture_order FROM open"};
+    "  coalesce(min(order_id) FILTER (WHERE $1 = ANY (facts)), '') AS foreign_capture_order "
+    "FROM open"};
 // Authorise fails a `preparing` row of another provider, so its order ends and the row is swept.
-constexpr postgres::Statement kOtherProviders{
+constexpr postgres::JoinedStatement kOtherProviders{
     "SELECT provider, count(*) AS payments, min(order_id) AS order_id FROM payment.participant p "
     "WHERE unfinished AND provider <> $1"
     "  AND NOT (provider = 'sandbox' AND (state IN ('preparing', 'aborting')"
-    "    OR (state = 'prepared' AND" PAYMENT_ENDED_AT
+    "    OR (state = 'prepared' AND",
+    kPaymentEndedAt,
     "IS NOT NULL))) "
     "GROUP BY provider ORDER BY provider LIMIT 1"};
+
+struct OtherProvider {
+  std::string provider, order_id;
+  int64_t payments = 0;
+};
+BOOST_DESCRIBE_STRUCT(OtherProvider, (), (provider, order_id, payments))
 
 }  // namespace
 
@@ -94,8 +109,7 @@ absl::Status IntentSweeper::sweep_due_rows(base::Deadline deadline) {
         pool_.query(kClaimDueRows,
                     {shop::name_of(provider_), kSettlementBackoffMaxMs, config_.rows_max, instance},
                     deadline));
-    std::vector<std::string> order_ids;
-    for (const postgres::Row row : rows) order_ids.push_back(row.text("order_id"));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto order_ids, postgres::all<std::string>(rows));
     if (!order_ids.empty()) BOOKSTORE_RETURN_IF_ERROR(payments_.sweep(order_ids, deadline));
     if (order_ids.size() < config_.rows_max) break;
   }
@@ -103,15 +117,10 @@ absl::Status IntentSweeper::sweep_due_rows(base::Deadline deadline) {
 }
 
 absl::Status IntentSweeper::read_backlog(base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool_.query(kReadBacklog, {kForeignCapture}, deadline));
-  const postgres::Row row = rows[0];
+  BOOKSTORE_ASSIGN_OR_RETURN(Backlog current, postgres::one<Backlog>(pool_.query(
+                                                  kReadBacklog, {kForeignCapture}, deadline)));
   const std::lock_guard lock(mutex_);
-  backlog_ = {.open_holds = row.int64("holds"),
-              .unreleased = row.int64("unreleased"),
-              .oldest_unreleased_seconds = row.int64("oldest_seconds"),
-              .foreign_captures = row.int64("foreign_captures"),
-              .foreign_capture_order = row.maybe_text("foreign_capture_order").value_or("")};
+  backlog_ = std::move(current);
   return absl::OkStatus();
 }
 
@@ -158,11 +167,11 @@ absl::Status check_provider_switch(postgres::Pool& pool, shop::PaymentProvider p
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool.query(kOtherProviders, {shop::name_of(provider)}, deadline));
   if (rows.empty()) return absl::OkStatus();
-  const std::string other = rows[0].text("provider");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto other, postgres::one<OtherProvider>(rows));
   return absl::FailedPreconditionError(absl::StrCat(
-      "cannot use the payment provider ", std::string(shop::name_of(provider)), ": ", other,
-      " has unfinished payments (", rows[0].int64("payments"), ", such as that of ",
-      rows[0].text("order_id"),
+      "cannot use the payment provider ", std::string(shop::name_of(provider)), ": ",
+      other.provider, " has unfinished payments (", other.payments, ", such as that of ",
+      other.order_id,
       "); start the shop with the previous --payment-provider and keys, decide or abort those "
       "orders ('bookstore orders'), and then switch"));
 }

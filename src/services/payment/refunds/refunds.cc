@@ -7,9 +7,15 @@
 #include "base/crash_point.h"
 #include "base/ids.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
+
+BOOST_DESCRIBE_STRUCT(RefundAttempt, (),
+                      (attempt_id, refund_id, amount_minor, replaced, assigned_refund_id, failure,
+                       provider_refund_id, first_sent_ms))
+
 namespace {
 
 // Part of the deadline that is reserved for the transaction after the provider calls.
@@ -24,13 +30,19 @@ constexpr postgres::Statement kReadCommittedPayment{
     " amount_minor - coalesce(written_off_minor, 0) AS captured_minor "
     "FROM payment.participant LEFT JOIN payment.resolution USING (order_id) WHERE order_id = $1 "
     "AND state = 'committed'"};
+
+struct CommittedPayment {
+  std::string provider, intent_id;
+  int64_t captured_minor = 0;
+};
+BOOST_DESCRIBE_STRUCT(CommittedPayment, (), (provider, intent_id, captured_minor))
+
 // The database's clock is the same for all replicas.
 constexpr postgres::Statement kLockRefundedPayment{
-    "SELECT (extract(epoch FROM now()) * 1000)::bigint AS now_ms FROM payment.participant "
-    "WHERE order_id = $1 FOR NO KEY UPDATE"};
+    "SELECT now() FROM payment.participant WHERE order_id = $1 FOR NO KEY UPDATE"};
 constexpr postgres::Statement kReadAttempts{
-    "SELECT attempt_id, refund_id, amount_minor, replaced, assigned_refund_id, status, failure,"
-    " provider_refund_id, (extract(epoch FROM first_sent_at) * 1000)::bigint AS first_sent_ms "
+    "SELECT order_id, attempt_id, refund_id, amount_minor, replaced, assigned_refund_id, status,"
+    " failure, provider_refund_id, first_sent_at AS first_sent "
     "FROM payment.refund_attempt WHERE order_id = $1 ORDER BY position"};
 constexpr postgres::Statement kWriteAttempt{
     "INSERT INTO payment.refund_attempt AS stored (order_id, position, attempt_id, refund_id,"
@@ -45,22 +57,11 @@ std::string status_name_of(const RefundAttempt& attempt) {
   return std::string(kAttemptStatusNames[static_cast<size_t>(attempt.status)]);
 }
 
-RefundAttempts attempts_in(const postgres::Result& rows) {
-  RefundAttempts attempts;
-  for (const postgres::Row row : rows) {
-    const auto status = std::ranges::find(kAttemptStatusNames, row.raw("status"));
-    BOOKSTORE_CHECK(status != kAttemptStatusNames.end(), "unrecognised refund attempt status");
-    attempts.push_back({.attempt_id = row.text("attempt_id"),
-                        .refund_id = row.text("refund_id"),
-                        .amount_minor = row.int64("amount_minor"),
-                        .replaced = row.boolean("replaced"),
-                        .assigned_refund_id = row.text("assigned_refund_id"),
-                        .status = static_cast<AttemptStatus>(status - kAttemptStatusNames.begin()),
-                        .failure = row.text("failure"),
-                        .provider_refund_id = row.text("provider_refund_id"),
-                        .first_sent_ms = row.maybe_int64("first_sent_ms")});
-  }
-  return attempts;
+RefundAttempt attempt_in(const postgres::Row& row) {
+  auto attempt = postgres::as<RefundAttempt>(row);
+  attempt.status =
+      static_cast<AttemptStatus>(postgres::index_in(row, "status", kAttemptStatusNames));
+  return attempt;
 }
 
 // `after` begins with the attempts of `before`.
@@ -92,11 +93,12 @@ absl::StatusOr<RefundState> Refunds::sync(const std::string& order_id, RefundAtt
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool_.query(kReadCommittedPayment, {order_id}, deadline));
   if (rows.empty()) return absl::FailedPreconditionError("the order has no captured payment");
-  const auto paid_with = shop::parse_payment_provider(rows[0].raw("provider"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto paid, postgres::one<CommittedPayment>(rows));
+  const auto paid_with = shop::parse_payment_provider(paid.provider);
   RefundProvider* provider = paid_with == shop::PaymentProvider::kSandbox ? &sandbox_ : nullptr;
   if (paid_with == provider_name_) provider = &provider_;
-  const RefundTask task{.payment = {order_id, rows[0].text("intent_id")},
-                        .captured_minor = rows[0].int64("captured_minor"),
+  const RefundTask task{.payment = {order_id, paid.intent_id},
+                        .captured_minor = paid.captured_minor,
                         .requested = std::move(requested)};
   auto state = run_refund_sync(
       provider, task,
@@ -119,8 +121,11 @@ absl::Status Refunds::transact(const std::string& order_id, const ChangeAttempts
     BOOKSTORE_ASSIGN_OR_RETURN(const auto results, reads.run(deadline));
     if (results[payment_index].empty())
       return absl::UnavailableError("the database has lost the order's payment");
-    after = before = attempts_in(results[attempts_index]);
-    BOOKSTORE_RETURN_IF_ERROR(change(results[payment_index][0].int64("now_ms"), after));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto now_ms,
+                               postgres::one<base::WallMs>(results[payment_index]));
+    BOOKSTORE_ASSIGN_OR_RETURN(before, postgres::all(results[attempts_index], attempt_in));
+    after = before;
+    BOOKSTORE_RETURN_IF_ERROR(change(now_ms, after));
     return after == before ? absl::OkStatus()
                            : commit_attempts(transaction, order_id, before, after);
   };

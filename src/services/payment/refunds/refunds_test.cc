@@ -63,9 +63,9 @@ class RefundsTest : public IntentFixture {
         {hours});
   }
   int64_t refunded_minor() {
-    return sql(
-               {"SELECT coalesce(sum(amount_minor), 0) AS sum FROM sandbox.published_refunds "
-                "WHERE outcome <> 'declined'"})[0]
+    return sql({"SELECT coalesce(sum(amount_minor), 0) AS sum FROM sandbox.published_refunds "
+                "WHERE outcome <> 'declined'"})
+        .row_or_die()
         .int64("sum");
   }
 

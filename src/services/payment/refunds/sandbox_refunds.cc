@@ -8,16 +8,21 @@
 #include "base/status.h"
 #include "payment/calls.h"
 #include "payment/refunds/refund_ledger.h"
+#include "postgres/decode.h"
 
 namespace bookstore::payment {
+
+BOOST_DESCRIBE_STRUCT(ProviderRefund, (), (id, attempt_id, amount, failure, created_ms))
+BOOST_DESCRIBE_STRUCT(ProviderDispute, (), (id, reason, amount, created_ms))
+
 namespace {
 
-#define SANDBOX_CREATED_MS "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms "
 constexpr postgres::Statement kListSandboxRefunds{
-    "SELECT id, attempt_id, currency, amount_minor, outcome, reason, " SANDBOX_CREATED_MS
+    "SELECT id, attempt_id, currency, amount_minor, outcome, reason AS failure, "
+    "created_at AS created "
     "FROM sandbox.refund WHERE order_id = $1 ORDER BY sequence"};
 constexpr postgres::Statement kListSandboxDisputes{
-    "SELECT id, status, currency, amount_minor, " SANDBOX_CREATED_MS
+    "SELECT id, status, 'fraudulent' AS reason, currency, amount_minor, created_at AS created "
     "FROM sandbox.dispute WHERE order_id = $1 ORDER BY sequence"};
 
 // The intent is locked before its capture, as in SandboxProvider.
@@ -61,19 +66,19 @@ constexpr postgres::Statement kOpenSandboxDispute{
 constexpr postgres::Statement kCloseSandboxDispute{
     "UPDATE sandbox.dispute SET status = $2 WHERE order_id = $1 AND status = 'open'"};
 
-std::vector<ProviderRefund> refunds_in(const postgres::Result& rows) {
+ProviderRefund sandbox_refund_in(const postgres::Row& row) {
   using enum ProviderRefundStatus;
-  std::vector<ProviderRefund> refunds;
-  for (const postgres::Row row : rows) {
-    const auto settled = row.raw("outcome") == "approved" ? kSucceeded : kFailed;
-    refunds.push_back({.id = row.text("id"),
-                       .attempt_id = row.text("attempt_id"),
-                       .amount = {row.text("currency"), row.int64("amount_minor")},
-                       .status = row.raw("outcome") == "open" ? kPending : settled,
-                       .failure = row.text("reason"),
-                       .created_ms = row.int64("created_ms")});
-  }
-  return refunds;
+  auto refund = postgres::as<ProviderRefund>(row);
+  const auto settled = row.raw("outcome") == "approved" ? kSucceeded : kFailed;
+  refund.status = row.raw("outcome") == "open" ? kPending : settled;
+  return refund;
+}
+
+ProviderDispute sandbox_dispute_in(const postgres::Row& row) {
+  auto dispute = postgres::as<ProviderDispute>(row);
+  const auto closed = row.raw("status") == "won" ? DisputeStatus::kWon : DisputeStatus::kLost;
+  dispute.status = row.raw("status") == "open" ? DisputeStatus::kOpen : closed;
+  return dispute;
 }
 
 // A payment whose capture is locked.
@@ -85,6 +90,7 @@ struct LockedCapture {
   bool disputed = false;
   std::vector<ProviderRefund> refunds;
 };
+BOOST_DESCRIBE_STRUCT(LockedCapture, (), (held, disputed))
 
 absl::StatusOr<LockedCapture> lock_capture(postgres::Transaction& transaction,
                                            const std::string& order_id) {
@@ -94,15 +100,15 @@ absl::StatusOr<LockedCapture> lock_capture(postgres::Transaction& transaction,
   const size_t conditions_index = reads.add(kReadRefundConditions, {order_id});
   const size_t refunds_index = reads.add(kListSandboxRefunds, {order_id});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, reads.run(transaction.deadline()));
-  LockedCapture locked{.payment = {order_id, ""},
-                       .captured = {},
-                       .held = results[conditions_index][0].boolean("held"),
-                       .disputed = results[conditions_index][0].boolean("disputed"),
-                       .refunds = refunds_in(results[refunds_index])};
-  for (const postgres::Row row : results[capture_index]) {
-    locked.payment.intent_id = row.text("intent_id");
-    locked.captured = {row.text("currency"), row.int64("amount_minor")};
-  }
+  BOOKSTORE_ASSIGN_OR_RETURN(auto locked, postgres::one<LockedCapture>(results[conditions_index]));
+  BOOKSTORE_ASSIGN_OR_RETURN(locked.refunds,
+                             postgres::all(results[refunds_index], sandbox_refund_in));
+  locked.payment.order_id = order_id;
+  BOOKSTORE_RETURN_IF_ERROR(
+      postgres::read_each(results[capture_index], [&](const postgres::Row& row) {
+        locked.payment.intent_id = row.text("intent_id");
+        locked.captured = {row.text("currency"), row.int64("amount_minor")};
+      }));
   locked.left_minor = locked.captured.minor;
   for (const ProviderRefund& refund : locked.refunds) {
     if (refund.status != ProviderRefundStatus::kFailed) locked.left_minor -= refund.amount.minor;
@@ -135,7 +141,9 @@ absl::StatusOr<ProviderRefund> add_refund(postgres::Transaction& transaction,
   writes.add(kUpdateRefundedAmount, {order_id, intent_id});
   const size_t refunds_index = writes.add(kListSandboxRefunds, {order_id});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, writes.run(transaction.deadline()));
-  return refunds_in(results[refunds_index]).back();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto refunds,
+                             postgres::all(results[refunds_index], sandbox_refund_in));
+  return refunds.back();
 }
 
 RefundResponse replay_refund_response(const postgres::Row& stored, const std::string& request,
@@ -204,25 +212,14 @@ absl::StatusOr<postgres::Result> SandboxRefunds::read(const postgres::Statement&
 
 absl::StatusOr<std::vector<ProviderRefund>> SandboxRefunds::list_refunds(
     const PaymentReference& payment, IntentCall call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             read(kListSandboxRefunds, payment.order_id, call.deadline));
-  return refunds_in(rows);
+  return postgres::all(read(kListSandboxRefunds, payment.order_id, call.deadline),
+                       sandbox_refund_in);
 }
 
 absl::StatusOr<std::vector<ProviderDispute>> SandboxRefunds::list_disputes(
     const PaymentReference& payment, IntentCall call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             read(kListSandboxDisputes, payment.order_id, call.deadline));
-  std::vector<ProviderDispute> disputes;
-  for (const postgres::Row row : rows) {
-    const auto closed = row.raw("status") == "won" ? DisputeStatus::kWon : DisputeStatus::kLost;
-    disputes.push_back({.id = row.text("id"),
-                        .status = row.raw("status") == "open" ? DisputeStatus::kOpen : closed,
-                        .reason = "fraudulent",
-                        .amount = {row.text("currency"), row.int64("amount_minor")},
-                        .created_ms = row.int64("created_ms")});
-  }
-  return disputes;
+  return postgres::all(read(kListSandboxDisputes, payment.order_id, call.deadline),
+                       sandbox_dispute_in);
 }
 
 absl::StatusOr<RefundResponse> SandboxRefunds::create_refund(const NewRefund& refund,
@@ -247,8 +244,9 @@ absl::StatusOr<RefundResponse> SandboxRefunds::insert(const NewRefund& refund, b
                                lock_capture(transaction, refund.payment.order_id));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto stored, transaction.query(kReadRefundResponse, {key}));
     if (!stored.empty()) {
-      response = replay_refund_response(stored[0], request, key, locked);
-      return absl::OkStatus();
+      return postgres::read_one(stored, [&](const postgres::Row& row) {
+        response = replay_refund_response(row, request, key, locked);
+      });
     }
     response = {.code = refund_error_code(locked, refund.amount_minor)};
     int http_code = 200;

@@ -9,6 +9,7 @@
 #include "payment/calls.h"
 #include "payment/intents/intent_operations.h"
 #include "payment/resolution/correction.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
@@ -21,6 +22,14 @@ constexpr postgres::Statement kReadResolvable{
     "          WHERE key = $1::text || ':capture' AND outcome = 'differs') AS capturing "
     "FROM payment.participant WHERE order_id = $1::text"
     "  AND state IN ('committing', 'committed', 'aborting', 'aborted')"};
+
+struct ResolvablePayment {
+  bool sold = false, capturing = false;
+  int64_t amount_minor = 0;
+  std::string provider, intent_id;
+};
+BOOST_DESCRIBE_STRUCT(ResolvablePayment, (), (sold, capturing, amount_minor, provider, intent_id))
+
 // Returns no row, and writes nothing, if the capture was found declined in the meantime. The ledger
 // keeps the outcomes that it has; its open entries receive those that the resolution implies.
 constexpr postgres::Statement kStoreResolution{
@@ -52,15 +61,13 @@ absl::StatusOr<ResolveRejection> Resolver::resolve(const std::string& order_id,
   BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(1, {order_id}));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kReadResolvable, {order_id}, deadline));
   if (rows.empty()) return nothing_to_resolve();
-  const postgres::Row row = rows[0];
-  if (row.raw("provider") != shop::name_of(provider_.name()))
-    return ResolveRejection{"other_provider",
-                            "The payment belongs to " + row.text("provider") + "."};
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto row, postgres::one<ResolvablePayment>(rows));
+  if (row.provider != shop::name_of(provider_.name()))
+    return ResolveRejection{"other_provider", "The payment belongs to " + row.provider + "."};
   const IntentCall call{deadline, Priority::kSettlement};
-  CapturedPayment captured{
-      {order_id, row.text("intent_id")}, row.boolean("sold"), row.int64("amount_minor")};
+  CapturedPayment captured{{order_id, row.intent_id}, row.sold, row.amount_minor};
   BOOKSTORE_ASSIGN_OR_RETURN(captured.captured_minor,
-                             read_captured_minor(captured.payment, row.boolean("capturing"), call));
+                             read_captured_minor(captured.payment, row.capturing, call));
   if (captured.captured_minor == 0 ||
       (captured.sold && captured.captured_minor == captured.total_minor))
     return nothing_to_resolve();

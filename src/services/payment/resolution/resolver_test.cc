@@ -100,7 +100,8 @@ class ResolverTest : public IntentFixture {
                 "  WHERE order_id = $1), (SELECT concat_ws(' ', captured_minor, refunded_minor,"
                 "  written_off_minor) FROM payment.published_resolutions WHERE order_id = $1)) "
                 "AS text"},
-               {order.order_id})[0]
+               {order.order_id})
+        .row_or_die()
         .text("text");
   }
 

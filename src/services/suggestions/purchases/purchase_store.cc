@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "suggestions/ranking/demand.h"
 #include "suggestions/vectors/store.h"
 
@@ -23,8 +24,7 @@ constexpr Statement kCursor{"SELECT transaction, order_id FROM suggestions.purch
 // can then appear before it, so the cursor may pass it.
 constexpr Statement kNext{
     "SELECT order_id, completed_transaction, coalesce(customer_id, '') AS customer_id, "
-    " encode(customer_key, 'hex') AS customer_key, book_ids, "
-    " extract(epoch FROM ordered_at)::float8 / 604800 AS week, "
+    " encode(customer_key, 'hex') AS customer_key, book_ids, ordered_at, "
     " completed_transaction < pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS settled "
     "FROM orders.published_purchases WHERE (completed_transaction, order_id) > ($1, $2) "
     "ORDER BY completed_transaction, order_id LIMIT $3"};
@@ -121,9 +121,8 @@ constexpr Statement kBoughtBy{
     "WHERE n.name = $1 ORDER BY p.order_id DESC, p.book_id LIMIT $2"};
 
 constexpr Statement kBoughtWith{
-    "SELECT anchor.book_id AS anchor_id, n.buyers, n.score, b.book_id, b.title, b.authors, "
-    " b.subjects, "
-    " b.isbn13, b.subtitle, b.series, b.volume, s.free "
+    "SELECT b.book_id, anchor.book_id AS anchor_id, n.buyers, n.score, b.title, b.authors, "
+    " b.subjects, b.isbn13, b.subtitle, b.series, b.volume, s.free "
     "FROM unnest($1::text[]) AS anchor(book_id) CROSS JOIN LATERAL ("
     " SELECT neighbour_id, buyers, score FROM suggestions.neighbour "
     " WHERE book_id = anchor.book_id ORDER BY score DESC, neighbour_id LIMIT $3) n "
@@ -171,8 +170,10 @@ Sales sales_of_row(const postgres::Row& row, double week) {
 // A book with two matching authors appears twice. merge() removes the duplicate.
 std::vector<Candidate> read_sales_candidates(const postgres::Result& rows, double week) {
   std::vector<Candidate> candidates;
-  for (const postgres::Row& row : rows)
-    candidates.push_back({read_book(row), row.int64("free"), {}, {}, sales_of_row(row, week)});
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    Candidate candidate{read_book(row), row.int64("free"), {}, {}, sales_of_row(row, week)};
+    if (row.status().ok()) candidates.push_back(std::move(candidate));
+  }).IgnoreError();
   return candidates;
 }
 
@@ -182,21 +183,24 @@ absl::StatusOr<PurchaseStore::OrderBatch> PurchaseStore::read_next(size_t limit,
                                                                    base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto cursor, pool_.query(kCursor, {}, deadline));
   OrderBatch next;
-  next.from_transaction = next.to_transaction = cursor[0].int64("transaction");
-  next.from_order = next.to_order = cursor[0].text("order_id");
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(cursor, [&](const postgres::Row& row) {
+    next.from_transaction = next.to_transaction = row.int64("transaction");
+    next.from_order = next.to_order = row.text("order_id");
+  }));
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
       pool_.query(kNext, {next.from_transaction, next.from_order, limit}, deadline));
-  for (const postgres::Row& row : rows) {
-    if (!row.boolean("settled")) {
-      next.held_back = true;
-      break;
-    }
+  // A damaged order counts as one without books, so that the cursor passes it.
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    next.held_back |= !row.boolean("settled");
+    if (next.held_back) return;
     next.purchases.push_back({row.text("order_id"), row.text("customer_id"),
-                              row.text("customer_key"), row.texts("book_ids"), row.real("week")});
+                              row.text("customer_key"), row.texts("book_ids"),
+                              week_of(row.int64("ordered_at"))});
+    if (!row.status().ok()) next.purchases.back().book_ids.clear();
     next.to_transaction = row.int64("completed_transaction");
     next.to_order = row.text("order_id");
-  }
+  }).IgnoreError();
   return next;
 }
 
@@ -226,7 +230,8 @@ absl::Status PurchaseStore::write(postgres::Transaction& transaction, const Orde
       const auto published,
       transaction.query(kStillPublished, {next.from_transaction, next.from_order,
                                           next.to_transaction, next.to_order}));
-  if (published[0].int64("orders") != std::ssize(next.purchases))
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto still_published, postgres::one<size_t>(published));
+  if (still_published != next.purchases.size())
     return absl::CancelledError("an order of this batch has been anonymised");
 
   std::vector<std::string> batch_aliases;
@@ -235,9 +240,8 @@ absl::Status PurchaseStore::write(postgres::Transaction& transaction, const Orde
       if (!name->empty()) batch_aliases.push_back(*name);
     }
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto known, transaction.query(kNames, {batch_aliases}));
-  BuyerAliases aliases;
-  for (const postgres::Row& row : known) aliases[row.text("name")] = row.text("buyer");
+  BOOKSTORE_ASSIGN_OR_RETURN(BuyerAliases aliases, postgres::by_key<std::string>(
+                                                       transaction.query(kNames, {batch_aliases})));
 
   std::vector<std::string> buyers, book_buyers, books, customers, orders;
   for (const Purchase& purchase : next.purchases) {
@@ -251,8 +255,9 @@ absl::Status PurchaseStore::write(postgres::Transaction& transaction, const Orde
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto purchase_rows, transaction.query(kBooksByBuyer, {buyers}));
   BooksByBuyer books_by_buyer;
-  for (const postgres::Row& row : purchase_rows)
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(purchase_rows, [&](const postgres::Row& row) {
     books_by_buyer[row.text("buyer")].insert(row.text("book_id"));
+  }));
   const CountDeltas deltas = count(next.purchases, aliases, books_by_buyer, config_);
 
   std::vector<std::string> alias_column, buyer_column;
@@ -294,7 +299,8 @@ absl::Status PurchaseStore::write_deltas(postgres::Transaction& transaction,
       transaction.query(kAddPairs, {firsts, seconds, pairs, config_.shrinkage, config_.damping,
                                     config_.buyers_min}));
   std::set<std::string> touched;
-  for (const postgres::Row& row : neighbour_rows) touched.insert(row.text("book_id"));
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(
+      neighbour_rows, [&](const postgres::Row& row) { touched.insert(row.text("book_id")); }));
   if (touched.empty()) return absl::OkStatus();
   return transaction
       .query(kTrim, {std::vector<std::string>(touched.begin(), touched.end()),
@@ -310,12 +316,8 @@ absl::StatusOr<int64_t> PurchaseStore::refresh_scores(base::Deadline deadline) {
 
 absl::StatusOr<std::vector<std::string>> PurchaseStore::bought_by(const std::string& customer_id,
                                                                   base::Deadline deadline) {
-  std::vector<std::string> books;
-  if (customer_id.empty()) return books;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool_.query(kBoughtBy, {customer_id, kOwnedMax}, deadline));
-  for (const postgres::Row& row : rows) books.push_back(row.text("book_id"));
-  return books;
+  if (customer_id.empty()) return std::vector<std::string>();
+  return postgres::all<std::string>(pool_.query(kBoughtBy, {customer_id, kOwnedMax}, deadline));
 }
 
 PurchaseStore::ResultIndices PurchaseStore::add_candidate_queries(
@@ -335,13 +337,14 @@ std::vector<Candidate> PurchaseStore::read_candidates(const std::vector<postgres
                                                       ResultIndices indices) const {
   const double week = week_of(pool_.clock().wall_ms());
   std::vector<Candidate> bought_with;
-  for (const postgres::Row& row : results[indices.bought_with]) {
+  postgres::read_each(results[indices.bought_with], [&](const postgres::Row& row) {
     if (bought_with.empty() || bought_with.back().book.id != row.raw("book_id")) {
       bought_with.push_back({read_book(row), row.int64("free"), {}, {}});
     }
     bought_with.back().bought_with.push_back(
         {row.text("anchor_id"), row.int64("buyers"), row.real("score")});
-  }
+    if (!row.status().ok()) bought_with.pop_back();
+  }).IgnoreError();
   auto found =
       merge(std::move(bought_with), read_sales_candidates(results[indices.by_authors], week));
   if (!indices.trending) return found;
@@ -360,7 +363,10 @@ void PurchaseStore::read_sales(const postgres::Result& rows,
                                std::vector<Candidate>& candidates) const {
   const double week = week_of(pool_.clock().wall_ms());
   std::unordered_map<std::string_view, Sales> sales;
-  for (const postgres::Row& row : rows) sales[row.raw("book_id")] = sales_of_row(row, week);
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    const Sales of_book = sales_of_row(row, week);
+    if (row.status().ok()) sales[row.raw("book_id")] = of_book;
+  }).IgnoreError();
   for (Candidate& candidate : candidates) {
     const auto found = sales.find(candidate.book.id);
     if (found != sales.end()) candidate.sales = found->second;
@@ -372,19 +378,21 @@ absl::StatusOr<std::vector<Suggestion>> PurchaseStore::popular(
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows, pool_.query(kTrending, {excluded, config_.buyers_min, limit}, deadline));
   std::vector<Suggestion> suggestions;
-  for (const postgres::Row& row : rows) {
-    const double share_of_best = std::exp(row.real("demand") - rows[0].real("demand"));
+  double best_demand = 0;
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    if (suggestions.empty()) best_demand = row.real("demand");
+    const double share_of_best = std::exp(row.real("demand") - best_demand);
     suggestions.push_back({read_book(row), share_of_best, popularity_reason(row.int64("buyers"))});
-  }
+    if (!row.status().ok()) suggestions.pop_back();
+  }).IgnoreError();
   return suggestions;
 }
 
 absl::StatusOr<std::set<std::string>> PurchaseStore::sellable(
     const std::vector<std::string>& book_ids, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kSellable, {book_ids}, deadline));
-  std::set<std::string> sellable;
-  for (const postgres::Row& row : rows) sellable.insert(row.text("book_id"));
-  return sellable;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto ids, postgres::all<std::string>(pool_.query(kSellable, {book_ids}, deadline)));
+  return std::set(ids.begin(), ids.end());
 }
 
 std::vector<Candidate> merge(std::vector<Candidate> first, std::vector<Candidate> second) {

@@ -68,7 +68,7 @@ class Purchases : public testing::Test {
   }
   // Returns when all write transactions that are open on the server have ended. Reads no table.
   static void wait_for_older_transactions() {
-    const std::string newest = sql("SELECT pg_current_xact_id() AS id")[0].text("id");
+    const std::string newest = sql("SELECT pg_current_xact_id() AS id").row_or_die().text("id");
     while (sql("SELECT 1 WHERE pg_snapshot_xmin(pg_current_snapshot()) > $1::text::xid8", {newest})
                .empty())
       std::this_thread::yield();
@@ -220,9 +220,9 @@ TEST_F(Purchases, RecentSalesOutrankOldSales) {
   const auto rows =
       sql("SELECT *, extract(epoch FROM now())::float8 / 604800 AS week "
           "FROM suggestions.book_buyers WHERE book_id = 'new'");
-  const Demand demand = {rows[0].real("short_demand"), rows[0].real("demand"),
-                         rows[0].real("long_demand")};
-  EXPECT_THAT(sales_at(100, demand, rows[0].real("week")).decayed,
+  const Demand demand = {rows.row_or_die().real("short_demand"), rows.row_or_die().real("demand"),
+                         rows.row_or_die().real("long_demand")};
+  EXPECT_THAT(sales_at(100, demand, rows.row_or_die().real("week")).decayed,
               testing::Each(testing::DoubleNear(5, 0.01)));
   EXPECT_THAT(recommend({.books = {"mine"}, .limit = 5}), IsEmpty())
       << "trending books must not appear on a book's page";
@@ -234,7 +234,7 @@ TEST_F(Purchases, PurchasesDecadesApartAreCounted) {
   sql("UPDATE orders.orders SET created_at = '1971-01-01'");
   orders_->complete(TestOrders::customer(2), email(2), {"dune"});
   count_all(1);
-  EXPECT_EQ(sql("SELECT buyers FROM suggestions.book_buyers")[0].int64("buyers"), 2);
+  EXPECT_EQ(sql("SELECT buyers FROM suggestions.book_buyers").row_or_die().int64("buyers"), 2);
 }
 
 TEST_F(Purchases, CustomerWithOnlyDeletedBooksGetsTrendingBooks) {
@@ -261,7 +261,7 @@ TEST_F(Purchases, RepeatPurchasesByOneShopperCountOnce) {
     orders_->complete("", email(1), {"dune", "emma"});
   }
   count_all();
-  EXPECT_EQ(sql("SELECT buyers FROM suggestions.pair_buyers")[0].int64("buyers"), 1);
+  EXPECT_EQ(sql("SELECT buyers FROM suggestions.pair_buyers").row_or_die().int64("buyers"), 1);
   EXPECT_EQ(sql("SELECT FROM suggestions.neighbour").rows(), 0u);
 }
 
@@ -331,7 +331,7 @@ TEST_F(Purchases, CountsOnceDespiteCursorResetOrConcurrentCounters) {
   count_all();
   sql("UPDATE suggestions.purchase_cursor SET transaction = -1, order_id = ''");
   count_all();
-  EXPECT_EQ(sql("SELECT buyers FROM suggestions.pair_buyers")[0].int64("buyers"), 20);
+  EXPECT_EQ(sql("SELECT buyers FROM suggestions.pair_buyers").row_or_die().int64("buyers"), 20);
 }
 
 TEST_F(Purchases, HoldsBackOrderWhileOlderTransactionIsOpen) {
@@ -350,7 +350,7 @@ TEST_F(Purchases, HoldsBackOrderWhileOlderTransactionIsOpen) {
   EXPECT_TRUE(progress->held_back);
   ASSERT_TRUE((*early)->run("COMMIT", deadline()).ok());
   count_all();
-  EXPECT_EQ(sql("SELECT buyers FROM suggestions.book_buyers")[0].int64("buyers"), 1);
+  EXPECT_EQ(sql("SELECT buyers FROM suggestions.book_buyers").row_or_die().int64("buyers"), 1);
 }
 
 TEST_F(Purchases, SqlScoreMatchesCppScore) {
@@ -363,7 +363,8 @@ TEST_F(Purchases, SqlScoreMatchesCppScore) {
                                   .damping = static_cast<double>(random.below(10)) / 10};
     const auto rows = sql("SELECT suggestions.co_purchase_score($1, $2, $3, $4, $5) AS score",
                           {pair, book, neighbour, config.shrinkage, config.damping});
-    EXPECT_NEAR(rows[0].real("score"), co_purchase_score(pair, book, neighbour, config), 1e-12);
+    EXPECT_NEAR(rows.row_or_die().real("score"), co_purchase_score(pair, book, neighbour, config),
+                1e-12);
   }
 }
 
@@ -388,7 +389,8 @@ TEST_F(Purchases, TrimmingKeepsBestNeighbours) {
   std::vector<std::string> kept;
   for (const auto& row :
        sql("SELECT neighbour_id FROM suggestions.neighbour WHERE book_id = 'dune' "
-           "ORDER BY neighbour_id")) {
+           "ORDER BY neighbour_id")
+           .rows_or_die()) {
     kept.push_back(row.text("neighbour_id"));
   }
   EXPECT_THAT(kept, ElementsAre("b4", "b5", "b6"));

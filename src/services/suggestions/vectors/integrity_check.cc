@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -27,6 +28,12 @@ constexpr postgres::Statement kRead{
 constexpr postgres::Statement kCanary{
     "SELECT embedding::text AS embedding FROM suggestions.book_embedding "
     "WHERE model_revision = $1 AND book_id > $2 ORDER BY book_id LIMIT $3"};
+
+struct CheckedVectors {
+  int64_t read = 0, not_unit = 0;
+  std::string last;
+};
+BOOST_DESCRIBE_STRUCT(CheckedVectors, (), (read, not_unit, last))
 
 std::vector<float> read_vector(std::string_view text) {
   std::vector<float> vector;
@@ -54,15 +61,16 @@ absl::StatusOr<std::string> IntegrityCheck::run(const Store::IndexStatus& expect
     batch.add(kCanary, {revision, after_, kCanaries});
     BOOKSTORE_ASSIGN_OR_RETURN(results, batch.run(deadline));
   }
-  const postgres::Row read = results[2][0];
-  after_ = read.int64("read") < kReadMax ? "" : read.text("last");
-  if (!results[0][0].boolean("there")) return "pgvector has no halfvec_ip_ops for HNSW";
-  const auto vectors = static_cast<uint64_t>(results[1][0].int64("vectors"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool has_operator_class, postgres::one<bool>(results[0]));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto vectors, postgres::one<uint64_t>(results[1]));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto checked, postgres::one<CheckedVectors>(results[2]));
+  after_ = checked.read < kReadMax ? "" : checked.last;
+  if (!has_operator_class) return "pgvector has no halfvec_ip_ops for HNSW";
   if (vectors < expected.covered) {
     return absl::StrCat("found ", vectors, " embeddings, expected ", expected.covered);
   }
-  if (read.int64("not_unit") > 0) {
-    return absl::StrCat(read.int64("not_unit"), " embeddings do not have unit length");
+  if (checked.not_unit > 0) {
+    return absl::StrCat(checked.not_unit, " embeddings do not have unit length");
   }
   return search_for(results[3], deadline);
 }
@@ -71,10 +79,10 @@ absl::StatusOr<std::string> IntegrityCheck::run(const Store::IndexStatus& expect
 absl::StatusOr<std::string> IntegrityCheck::search_for(const postgres::Result& canaries,
                                                        base::Deadline deadline) const {
   size_t found = 0;
-  for (const postgres::Row& canary : canaries) {
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto near,
-        search_.nearest(read_vector(canary.raw("embedding")), {}, kNearest, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto embeddings, postgres::all<std::string>(canaries));
+  for (const std::string& embedding : embeddings) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto near,
+                               search_.nearest(read_vector(embedding), {}, kNearest, deadline));
     found += !near.empty() && near[0].similarity > kSelfSimilarityMin;
   }
   const size_t required = search_.indexed() ? (canaries.rows() + 1) / 2 : canaries.rows();

@@ -10,11 +10,16 @@
 #include "base/check.h"
 #include "base/status.h"
 #include "embedding/loading/manifest.h"
+#include "postgres/decode.h"
 #include "suggestions/vectors/index_settings.h"
 #include "suggestions/vectors/vector_index.h"
 #include "suggestions/vectors/vector_text.h"
 
 namespace bookstore::suggestions {
+
+BOOST_DESCRIBE_STRUCT(Book, (), (title, authors, subjects, subtitle, series, volume))
+BOOST_DESCRIBE_STRUCT(Store::IndexStatus, (), (book_count, indexed, covered))
+
 namespace {
 
 using Version = std::array<int, 3>;
@@ -96,7 +101,7 @@ constexpr postgres::Statement kDropOrphans{
     "(SELECT FROM catalogue.published_books b WHERE b.book_id = e.book_id)"};
 
 constexpr postgres::Statement kIndexStatus{
-    "SELECT count(*) AS books, count(e.book_id) AS covered, "
+    "SELECT count(*) AS book_count, count(e.book_id) AS covered, "
     " count(*) FILTER (WHERE e.book_revision = b.revision) AS indexed "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id "
@@ -154,6 +159,17 @@ Book read_embedded_book(const postgres::Row& row) {
   return book;
 }
 
+Candidate read_near_candidate(const postgres::Row& row) {
+  Candidate candidate{read_embedded_book(row), row.int64("free"), {}};
+  const std::vector<std::string> anchor_ids = row.texts("anchor_ids");
+  const std::vector<std::string> similarities = row.texts("similarities");
+  for (size_t i = 0; i < std::min(anchor_ids.size(), similarities.size()); ++i) {
+    if (double cosine = 0; absl::SimpleAtod(similarities[i], &cosine))
+      candidate.similarities.emplace_back(anchor_ids[i], cosine);
+  }
+  return candidate;
+}
+
 std::optional<Version> parse_version(const std::string& text) {
   Version version = {0, 0, 0};
   const char* at = text.data();
@@ -171,15 +187,10 @@ std::optional<Version> parse_version(const std::string& text) {
 }  // namespace
 
 Book read_book(const postgres::Row& row) {
-  return {.id = row.text("book_id"),
-          .title = row.text("title"),
-          .authors = row.texts("authors"),
-          .subjects = row.texts("subjects"),
-          .description = "",
-          .isbn13 = row.maybe_text("isbn13").value_or(""),
-          .subtitle = row.text("subtitle"),
-          .series = row.text("series"),
-          .volume = row.text("volume")};
+  auto book = postgres::as<Book>(row);
+  book.id = row.text("book_id");
+  book.isbn13 = row.raw("isbn13");
+  return book;
 }
 
 absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline deadline) {
@@ -188,7 +199,7 @@ absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline d
     return absl::FailedPreconditionError(
         "the pgvector extension is not installed in the database; run the migrations first");
   }
-  const std::string installed = rows[0].text("extversion");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto installed, postgres::one<std::string>(rows));
   const auto version = parse_version(installed);
   if (version && *version >= kPgvectorMin) return absl::OkStatus();
   const auto floor = parse_version(accepted);
@@ -206,11 +217,12 @@ absl::StatusOr<std::vector<Store::Pending>> Store::pending(const std::string& af
       const auto rows,
       pool_.query(kPending, {model_revision_, after, static_cast<int64_t>(limit)}, deadline));
   std::vector<Pending> result;
-  for (const postgres::Row& row : rows) {
+  // A damaged book is embedded from its other fields, or else the index would never be complete.
+  postgres::read_each(rows, [&](const postgres::Row& row) {
     Pending next{read_book(row), row.int64("revision"), row.text("stored_hash")};
     next.book.description = row.text("description");
     result.push_back(std::move(next));
-  }
+  }).IgnoreError();
   return result;
 }
 
@@ -303,18 +315,19 @@ absl::StatusOr<Store::IndexStatus> Store::index_status(base::Deadline deadline) 
   const size_t most_at = batch.add(
       kMostVectors, {model_revision_, std::string(embedding::kMultilingualMiniLmL12V2.name)});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  const auto& rows = results[status_at];
-  const auto& most = results[most_at];
-  std::string revision = most.empty() ? model_revision_ : most[0].text("model_revision");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto most, postgres::maybe_one<std::string>(results[most_at]));
+  std::string revision = most.value_or(model_revision_);
+  if (!is_valid_revision(revision)) {
+    postgres::damaged_row_error("", "model_revision", "is malformed").IgnoreError();
+    revision = model_revision_;
+  }
   BOOKSTORE_ASSIGN_OR_RETURN(const bool usable, VectorIndex::usable(*lease, revision, deadline));
   {
     const std::lock_guard lock(mutex_);
     neighbours_revision_ = std::move(revision);
     neighbours_indexed_ = usable;
   }
-  return IndexStatus{static_cast<uint64_t>(rows[0].int64("books")),
-                     static_cast<uint64_t>(rows[0].int64("indexed")),
-                     static_cast<uint64_t>(rows[0].int64("covered"))};
+  return postgres::one<IndexStatus>(results[status_at]);
 }
 
 std::string Store::neighbours_revision() const {
@@ -356,20 +369,12 @@ Store::Neighbourhood Store::read_neighbours(const std::vector<postgres::Result>&
   Neighbourhood result;
   result.unknown = results[indices.anchors].empty();
   result.unindexed = true;
-  for (const postgres::Row& row : results[indices.anchors]) {
+  // A damaged anchor still has its embedding.
+  postgres::read_each(results[indices.anchors], [&](const postgres::Row& row) {
     result.anchors.push_back(read_embedded_book(row));
     result.unindexed = result.unindexed && !row.boolean("indexed");
-  }
-  for (const postgres::Row& row : results[indices.near]) {
-    Candidate candidate{read_embedded_book(row), row.int64("free"), {}};
-    const std::vector<std::string> anchor_ids = row.texts("anchor_ids");
-    const std::vector<std::string> similarities = row.texts("similarities");
-    for (size_t i = 0; i < anchor_ids.size(); ++i) {
-      if (double cosine = 0; absl::SimpleAtod(similarities[i], &cosine))
-        candidate.similarities.emplace_back(anchor_ids[i], cosine);
-    }
-    result.candidates.push_back(std::move(candidate));
-  }
+  }).IgnoreError();
+  result.candidates = postgres::undamaged(results[indices.near], read_near_candidate);
   return result;
 }
 

@@ -181,7 +181,7 @@ TEST_F(SuggestionsStore, RejectsOldPgvectorUnlessAccepted) {
   const auto row = TestDatabase::shared().pool().query(
       {"SELECT extversion FROM pg_extension WHERE extname = 'vector'"}, {}, deadline());
   ASSERT_TRUE(row.ok()) << row.status();
-  const std::string installed = (*row)[0].text("extversion");
+  const std::string installed = row->row_or_die().text("extversion");
   for (const auto& [version, accepted, good] :
        std::initializer_list<std::tuple<const char*, const char*, bool>>{
            {"0.8.6", "", true},

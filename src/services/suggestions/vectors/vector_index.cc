@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "telemetry/log.h"
 
 namespace bookstore::suggestions {
@@ -23,6 +24,11 @@ constexpr postgres::Statement kUsable{
     "  AS being_made "
     "FROM pg_index i JOIN pg_opclass c ON c.oid = i.indclass[0] "
     "WHERE i.indexrelid = to_regclass($1)"};
+
+struct HnswState {
+  bool usable = false, being_made = false;
+};
+BOOST_DESCRIBE_STRUCT(HnswState, (), (usable, being_made))
 
 constexpr postgres::Statement kOwnsEmbeddings{
     "SELECT pg_has_role(relowner, 'USAGE') AS owns FROM pg_class "
@@ -47,8 +53,9 @@ absl::Status build_concurrently(postgres::Connection& session, const std::string
 
 absl::Status build_through_functions(postgres::Connection& session, const std::string& name,
                                      const std::string& model_revision, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto drop, session.query(kDropIndex, {name}, deadline));
-  if (!drop[0].boolean("dropped")) return absl::AlreadyExistsError("another build is running");
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool dropped,
+                             postgres::one<bool>(session.query(kDropIndex, {name}, deadline)));
+  if (!dropped) return absl::AlreadyExistsError("another build is running");
   return session
       .query(kCreateIndex,
              {name, model_revision, VectorIndex::kLinks, VectorIndex::kEfConstruction}, deadline)
@@ -61,14 +68,17 @@ std::string name_of(const std::string& model_revision) {
 
 }  // namespace
 
-void check_revision(const std::string& model_revision) {
+bool is_valid_revision(const std::string& model_revision) {
   const auto plain = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
            c == '_' || c == ':' || c == '-' || c == '+' || c == '/';
   };
-  BOOKSTORE_CHECK(!model_revision.empty() && model_revision.size() <= 200 &&
-                      std::all_of(model_revision.begin(), model_revision.end(), plain),
-                  model_revision);
+  return !model_revision.empty() && model_revision.size() <= 200 &&
+         std::all_of(model_revision.begin(), model_revision.end(), plain);
+}
+
+void check_revision(const std::string& model_revision) {
+  BOOKSTORE_CHECK(is_valid_revision(model_revision), model_revision);
 }
 
 VectorIndex::VectorIndex(std::string conninfo, std::string model_revision, const base::Clock& clock)
@@ -88,22 +98,24 @@ absl::StatusOr<bool> VectorIndex::usable(postgres::Connection& connection,
                                          base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows, connection.query(kUsable, {kSchema + name_of(model_revision)}, deadline));
-  return !rows.empty() && rows[0].boolean("usable");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto state, postgres::maybe_one<HnswState>(rows));
+  return state && state->usable;
 }
 
 absl::Status VectorIndex::build(uint64_t vector_count, int workers) const {
   const auto deadline = base::Deadline::after(clock_, kBuildTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(auto session, postgres::Connection::open(conninfo_, clock_, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, session->query(kUsable, {kSchema + name_}, deadline));
-  if (!rows.empty() && (rows[0].boolean("usable") || rows[0].boolean("being_made")))
-    return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto state, postgres::maybe_one<HnswState>(rows));
+  if (state && (state->usable || state->being_made)) return absl::OkStatus();
   const uint64_t memory_mb =
       std::clamp(vector_count * kBytesPerVector >> 20, kMemoryMinMb, kMemoryMaxMb);
   BOOKSTORE_RETURN_IF_ERROR(session->run(
       absl::StrCat("SET statement_timeout = 0; SET maintenance_work_mem = '", memory_mb, "MB'"),
       deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto table, session->query(kOwnsEmbeddings, {}, deadline));
-  const auto build_index = table[0].boolean("owns") ? build_concurrently : build_through_functions;
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool owns,
+                             postgres::one<bool>(session->query(kOwnsEmbeddings, {}, deadline)));
+  const auto build_index = owns ? build_concurrently : build_through_functions;
   const base::SteadyMs started_ms = clock_.steady_ms();
   absl::Status status;
   for (const int worker_count : {workers, 0}) {

@@ -11,8 +11,10 @@
 
 namespace bookstore::suggestions {
 
-// CHECKs that the revision has 1 to 200 characters, all of them letters, digits or "._:-+/". This
-// makes it safe to use as a literal in SQL, where it cannot be a parameter.
+// Returns true if the revision has 1 to 200 characters, all of them letters, digits or "._:-+/".
+// This makes it safe to use as a literal in SQL, where it cannot be a parameter.
+bool is_valid_revision(const std::string& model_revision);
+// CHECKs is_valid_revision().
 void check_revision(const std::string& model_revision);
 
 // Manages the partial HNSW index over one model's embeddings (halfvec, inner product). The index is

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "suggestions/vectors/vector_index.h"
 #include "suggestions/vectors/vector_text.h"
 
@@ -57,10 +58,11 @@ std::string index_sql(const std::string& revision, size_t rerank, bool filters) 
       ") SELECT book_id, -distance AS similarity FROM near ORDER BY distance, book_id LIMIT $2");
 }
 
-std::vector<Neighbour> read_neighbours(const postgres::Result& rows) {
+absl::StatusOr<std::vector<Neighbour>> read_neighbours(const postgres::Result& rows) {
   std::vector<Neighbour> near;
-  for (const postgres::Row& row : rows)
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     if (!row.is_null("book_id")) near.push_back({row.text("book_id"), row.real("similarity")});
+  }));
   return near;
 }
 
@@ -114,8 +116,10 @@ absl::StatusOr<std::optional<std::vector<Neighbour>>> VectorSearch::filtered(
   catalogue::FilteredStatement::add_params(filters, params);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(statements_->filtered(filters),
                                                                std::move(params), deadline));
-  if (rows[0].int64("books") > kFilteredMax) return std::nullopt;
-  return read_neighbours(rows);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto books, postgres::one<int64_t>(rows));
+  if (books > kFilteredMax) return std::nullopt;
+  BOOKSTORE_ASSIGN_OR_RETURN(auto near, read_neighbours(rows));
+  return near;
 }
 
 absl::StatusOr<std::vector<Neighbour>> VectorSearch::by_index(postgres::Connection& connection,

@@ -7,8 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "base/status.h"
+#include "cli/audit/damaged_orders.h"
 #include "cli/audit/refund_queries.h"
 #include "json/json.h"
+#include "postgres/decode.h"
 
 namespace bookstore::cli {
 namespace {
@@ -273,12 +275,24 @@ constexpr Statement kInFlight{
 absl::Status collect_findings(Transaction& transaction, const Statement& query,
                               std::vector<postgres::Param> params, AuditReport& report) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(query, std::move(params)));
-  if (!rows.empty()) report.violations += rows[0].int64("wrong");
-  for (const auto row : rows) {
-    report.findings.push_back(
-        {row.text("name"), row.text("subject"), row.text("expected"), row.text("found")});
-  }
+  int64_t violations = 0;
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
+    violations = row.int64("wrong");
+    report.findings.push_back({row.text("name"), row.text("subject"),
+                               std::string(row.raw("expected")), std::string(row.raw("found"))});
+  }));
+  report.violations += violations;
   return absl::OkStatus();
+}
+
+// An order that violates another invariant is not reported twice.
+void add_damaged_orders(const std::map<std::string, absl::Status>& damaged, AuditReport& report) {
+  for (const auto& [order_id, error] : damaged) {
+    if (std::ranges::count(report.findings, order_id, &AuditFinding::subject) > 0) continue;
+    ++report.violations;
+    report.findings.push_back(
+        {"readable", order_id, "rows that can be read", base::str(error.message())});
+  }
 }
 
 // What the audit reads before it takes its snapshot.
@@ -346,17 +360,16 @@ absl::Status copy_provider_ledger(Connection& connection, const AuditSources& so
         base::describe(read));
     return connection.run("TRUNCATE pg_temp.provider_ledger, pg_temp.provider_refunds", deadline);
   }
-  inputs.provider_read_at = started[0].text("now");
+  BOOKSTORE_ASSIGN_OR_RETURN(inputs.provider_read_at, postgres::one<std::string>(started));
   return connection.run("ANALYZE pg_temp.provider_ledger, pg_temp.provider_refunds", deadline);
 }
 
 absl::Status compare_with_executor(Connection& connection, const AuditSources& sources,
                                    base::Deadline deadline, ExternalInputs& inputs) {
   if (!sources.read_executor) return absl::OkStatus();
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kUnfinished, {}, deadline));
-  std::set<std::string> unfinished;
-  for (const auto row : rows) unfinished.insert(row.text("order_id"));
-  const ExecutorFindings found = sources.read_executor(std::move(unfinished));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto unfinished, postgres::all<std::string>(connection.query(
+                                                        kUnfinished, {}, deadline)));
+  const ExecutorFindings found = sources.read_executor({unfinished.begin(), unfinished.end()});
   if (!found.closed_reason.empty()) {
     ++inputs.report.violations;
     inputs.report.findings.push_back(
@@ -409,8 +422,21 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
   BOOKSTORE_RETURN_IF_ERROR(collect(kOrders, {limit, mode == AuditMode::kIdle, has_provider}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kAccepted, {limit, accepted}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kAuditFulfilment, {limit, all_orders}));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto count_rows, transaction.query(kCounts));
-  for (const auto row : count_rows) report.counts[row.text("name")] = row.int64("n");
+  BOOKSTORE_ASSIGN_OR_RETURN(report.counts, postgres::by_key<int64_t>(transaction.query(kCounts)));
+  return report;
+}
+
+absl::StatusOr<AuditReport> audit_invariants(postgres::Pool& pool, base::Deadline deadline,
+                                             const std::vector<std::string>& accepted,
+                                             AuditMode mode, const AuditSources& sources,
+                                             const std::string& first_order_id) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool.acquire(deadline));
+  ExternalInputs inputs{.first_order_id = first_order_id};
+  BOOKSTORE_RETURN_IF_ERROR(compare_with_executor(*connection, sources, deadline, inputs));
+  BOOKSTORE_RETURN_IF_ERROR(copy_provider_ledger(*connection, sources, deadline, inputs));
+  auto report = audit_snapshot(*connection, deadline, accepted, mode, inputs);
+  // The connection returns to the pool. If this fails, the next audit drops the tables.
+  connection->run("DISCARD TEMP", deadline).IgnoreError();
   return report;
 }
 
@@ -453,13 +479,10 @@ json::Object AuditReport::to_json() const {
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const std::vector<std::string>& accepted, AuditMode mode,
                                   const AuditSources& sources, const std::string& first_order_id) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool.acquire(deadline));
-  ExternalInputs inputs{.first_order_id = first_order_id};
-  BOOKSTORE_RETURN_IF_ERROR(compare_with_executor(*connection, sources, deadline, inputs));
-  BOOKSTORE_RETURN_IF_ERROR(copy_provider_ledger(*connection, sources, deadline, inputs));
-  auto report = audit_snapshot(*connection, deadline, accepted, mode, inputs);
-  // The connection returns to the pool. If this fails, the next audit drops the tables.
-  connection->run("DISCARD TEMP", deadline).IgnoreError();
+  BOOKSTORE_ASSIGN_OR_RETURN(AuditReport report, audit_invariants(pool, deadline, accepted, mode,
+                                                                  sources, first_order_id));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto damaged, find_damaged_orders(pool, first_order_id));
+  add_damaged_orders(damaged, report);
   return report;
 }
 
@@ -470,10 +493,10 @@ absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline,
     if (in_flight.empty()) return absl::OkStatus();
     if (deadline.remaining_ms(pool.clock()) <= kPollIntervalMs) {
       std::string remaining;
-      for (const auto row : in_flight) {
+      BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(in_flight, [&](const postgres::Row& row) {
         absl::StrAppend(&remaining, remaining.empty() ? "" : ", ", row.int64("n"), " ",
                         row.text("state"));
-      }
+      }));
       return absl::DeadlineExceededError("orders are still in flight: " + remaining);
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));

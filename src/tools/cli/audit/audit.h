@@ -80,6 +80,7 @@ struct AuditSources {
 // for a raw card's order in manual review. Returns an error only if a query fails; a source that
 // fails is listed in `not_checked`. Unless `first_order_id` is empty, it skips the stock totals and
 // reads only the orders with that id or a greater one, and all lost and unfinished orders.
+// The search for damaged orders (damaged_orders.h) comes last, and may continue after `deadline`.
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const std::vector<std::string>& accepted = {},
                                   AuditMode mode = AuditMode::kIdle,

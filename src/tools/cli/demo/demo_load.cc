@@ -9,6 +9,7 @@
 
 #include "base/ids.h"
 #include "json/json.h"
+#include "postgres/decode.h"
 
 namespace bookstore::cli {
 namespace {
@@ -124,12 +125,11 @@ std::string DemoLoad::choose_book() {
     const std::lock_guard lock(mutex_);
     if (!books_.empty()) return books_[random_.below(books_.size())];
   }
-  const auto rows =
-      pool_.query(kStockedBooks, {}, base::Deadline::after(clock_, kBookQueryTimeoutMs));
-  if (!rows.ok() || rows->empty()) return "";
+  const auto stocked = postgres::all<std::string>(
+      pool_.query(kStockedBooks, {}, base::Deadline::after(clock_, kBookQueryTimeoutMs)));
+  if (!stocked.ok() || stocked->empty()) return "";
   const std::lock_guard lock(mutex_);
-  books_.clear();
-  for (const auto row : *rows) books_.push_back(row.text("book_id"));
+  books_ = *stocked;
   return books_[random_.below(books_.size())];
 }
 

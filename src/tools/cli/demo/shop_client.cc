@@ -5,9 +5,13 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "json/json.h"
+#include "postgres/decode.h"
 #include "transaction_verification/card.h"
 
 namespace bookstore::cli {
+
+BOOST_DESCRIBE_STRUCT(CheckoutLine, (), (book_id, quantity))
+
 namespace {
 
 constexpr base::DurationMs kCheckoutRequestMs = 15'000;
@@ -17,8 +21,8 @@ constexpr postgres::Statement kStockedBook{
     "SELECT book_id FROM inventory.published_stock JOIN catalogue.published_books USING (book_id) "
     "WHERE free >= $1 AND price_minor BETWEEN 500 AND 2500 ORDER BY random() LIMIT 1"};
 constexpr postgres::Statement kLeastStock{
-    "SELECT book_id, greatest(free, 0) AS free FROM inventory.published_stock WHERE free < 20 "
-    "ORDER BY free, book_id LIMIT 1"};
+    "SELECT book_id, greatest(free, 0) + 1 AS quantity FROM inventory.published_stock "
+    "WHERE free < 20 ORDER BY quantity, book_id LIMIT 1"};
 constexpr postgres::Statement kFreeStock{
     "SELECT free AS n FROM inventory.published_stock WHERE book_id = $1"};
 // The provider's idempotency keys have the form "<order id>:<step>".
@@ -161,7 +165,7 @@ absl::StatusOr<std::string> ShopClient::pick_stocked_book(int64_t copies) {
   if (result.empty())
     return absl::FailedPreconditionError("no book has " + std::to_string(copies) +
                                          " copies left; add stock with './bookstore import'");
-  return result[0].text("book_id");
+  return postgres::one<std::string>(result);
 }
 
 absl::StatusOr<CheckoutLine> ShopClient::line_exceeding_stock() {
@@ -170,7 +174,7 @@ absl::StatusOr<CheckoutLine> ShopClient::line_exceeding_stock() {
   if (result.empty())
     return absl::FailedPreconditionError(
         "every book has 20 copies or more; one with fewer is needed");
-  return CheckoutLine{result[0].text("book_id"), result[0].int64("free") + 1};
+  return postgres::one<CheckoutLine>(result);
 }
 
 absl::StatusOr<int64_t> ShopClient::query_number(const postgres::Statement& statement,
@@ -178,7 +182,7 @@ absl::StatusOr<int64_t> ShopClient::query_number(const postgres::Statement& stat
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto result, pool_.query(statement, {key}, base::Deadline::after(clock_, kQueryMs)));
   if (result.empty()) return absl::NotFoundError("no row found for " + key);
-  return result[0].int64("n");
+  return postgres::one<int64_t>(result);
 }
 
 absl::StatusOr<int64_t> ShopClient::available_stock(const std::string& book_id) {

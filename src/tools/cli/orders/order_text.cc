@@ -201,13 +201,14 @@ std::vector<terminal::Cell> order_list_row(const json::Value& listed) {
   const std::string until = time_of(at(listed, "/decide_until"));
   const std::string details =
       state == "in_review" ? "review by " + until : text_of(at(listed, "/reason"));
+  const std::string damage = text_of(at(listed, "/damage"));
   return {{text_of(at(listed, "/id"))},
           {state, colour_of(state)},
           {time_of(at(listed, "/updated_at"))},
           {money_of(at(listed, "/total"))},
           {text_of(at(listed, "/customer_name"))},
           {number_of(at(listed, "/fraud_score"))},
-          {details}};
+          {damage.empty() ? details : damage}};
 }
 
 std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {

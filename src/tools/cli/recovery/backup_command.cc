@@ -8,6 +8,7 @@
 #include "base/status.h"
 #include "crypto/platform_key.h"
 #include "platform/state/endpoints.h"
+#include "postgres/decode.h"
 #include "postgres/schema_version.h"
 
 namespace bookstore::cli {
@@ -17,9 +18,15 @@ namespace fs = std::filesystem;
 
 // now() is the start of the transaction, which precedes its snapshot.
 constexpr postgres::Statement kExportSnapshot{
-    "SELECT pg_export_snapshot() AS snapshot, "
-    " floor(extract(epoch FROM now()) * 1000)::bigint AS time_ms, "
+    "SELECT pg_export_snapshot() AS snapshot, date_trunc('milliseconds', now()) AS time, "
     " current_setting('server_version_num')::int / 10000 AS major_version"};
+
+struct ExportedSnapshot {
+  std::string snapshot;
+  base::WallMs time_ms = 0;
+  int major_version = 0;
+};
+BOOST_DESCRIBE_STRUCT(ExportedSnapshot, (), (snapshot, time_ms, major_version))
 
 // Writes the archive and the manifest of one snapshot to `folder`.
 absl::Status write_snapshot(const std::string& url, const fs::path& folder,
@@ -28,12 +35,11 @@ absl::Status write_snapshot(const std::string& url, const fs::path& folder,
   BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*connection, context.deadline()));
   BOOKSTORE_RETURN_IF_ERROR(
       connection->run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", context.deadline()));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto exported,
-                             connection->query(kExportSnapshot, {}, context.deadline()));
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto programs, platform::DumpPrograms::find(
-                               static_cast<int>(exported[0].int64("major_version")), context.stop));
-  BackupManifest manifest{.snapshot_time = base::format_rfc3339(exported[0].int64("time_ms")),
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto exported, postgres::one<ExportedSnapshot>(connection->query(
+                                                      kExportSnapshot, {}, context.deadline())));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto programs,
+                             platform::DumpPrograms::find(exported.major_version, context.stop));
+  BackupManifest manifest{.snapshot_time = base::format_rfc3339(exported.time_ms),
                           .postgres_version = programs.major_version()};
   BOOKSTORE_ASSIGN_OR_RETURN(manifest.contents, read_contents(*connection, context.deadline()));
   if (manifest.contents.schema_version == 0)
@@ -45,7 +51,7 @@ absl::Status write_snapshot(const std::string& url, const fs::path& folder,
       base::write_file(archive, "", {.mode = 0600}));  // pg_dump keeps the mode
   BOOKSTORE_RETURN_IF_ERROR(
       context.with_progress("dump", manifest.contents.tables, [&](const auto& on_table) {
-        return programs.dump(url, exported[0].text("snapshot"), archive, on_table);
+        return programs.dump(url, exported.snapshot, archive, on_table);
       }));
   BOOKSTORE_ASSIGN_OR_RETURN(manifest.sha256, archive_checksum(folder, context.stop));
   return base::write_file(folder / kBackupManifest, json::write(manifest_json(manifest)) + "\n",

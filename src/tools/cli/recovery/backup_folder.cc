@@ -13,6 +13,7 @@
 #include "platform/postgres/temporary_database.h"
 #include "platform/state/endpoints.h"
 #include "platform/state/original_folder.h"
+#include "postgres/decode.h"
 #include "postgres/schema_version.h"
 
 namespace bookstore::cli {
@@ -34,6 +35,12 @@ constexpr postgres::Statement kNewestMigration{
 constexpr postgres::Statement kStoredClusterId{"SELECT id AS value FROM executor.cluster"};
 constexpr postgres::Statement kCountOrdersByState{
     "SELECT state, count(*) AS orders FROM orders.orders GROUP BY state"};
+
+struct TableCount {
+  int64_t tables = 0;
+  bool is_shop = false;
+};
+BOOST_DESCRIBE_STRUCT(TableCount, (), (tables, is_shop))
 
 // Reads the fields of a manifest. `complete` becomes false if one is missing or has another type.
 struct ManifestReader {
@@ -130,17 +137,18 @@ absl::Status BackupContext::with_progress(
 
 absl::StatusOr<DatabaseContents> read_contents(postgres::Connection& connection,
                                                base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto tables, connection.query(kCountTables, {}, deadline));
-  DatabaseContents contents{.tables = tables[0].int64("tables")};
-  if (!tables[0].boolean("is_shop")) return contents;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto newest, connection.query(kNewestMigration, {}, deadline));
-  contents.schema_version = newest[0].int64("version");
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto count, postgres::one<TableCount>(connection.query(kCountTables, {}, deadline)));
+  DatabaseContents contents{.tables = count.tables};
+  if (!count.is_shop) return contents;
+  BOOKSTORE_ASSIGN_OR_RETURN(contents.schema_version, postgres::one<int64_t>(connection.query(
+                                                          kNewestMigration, {}, deadline)));
   BOOKSTORE_ASSIGN_OR_RETURN(
       contents.cluster_id,
       platform::read_if_exists(connection, "executor.cluster", kStoredClusterId, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(contents.key_check, platform::stored_key_check(connection, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kCountOrdersByState, {}, deadline));
-  for (const postgres::Row row : rows) contents.orders[row.text("state")] = row.int64("orders");
+  BOOKSTORE_ASSIGN_OR_RETURN(contents.orders, postgres::by_key<int64_t>(rows));
   return contents;
 }
 

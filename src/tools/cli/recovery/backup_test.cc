@@ -56,7 +56,7 @@ class BackupTest : public testing::Test {
   std::string value(const std::string& database, const std::string& sql) {
     const auto rows = (*context_.connect(database))->query({sql}, {}, context_.deadline());
     EXPECT_TRUE(rows.ok()) << rows.status();
-    return rows.ok() && !rows->empty() ? std::string((*rows)[0].raw("value")) : "";
+    return rows.ok() && !rows->empty() ? std::string(rows->row_or_die().raw("value")) : "";
   }
   std::string restored_value(const std::string& sql) {
     std::string result;

@@ -1,13 +1,20 @@
 #include "cli/recovery/lost_orders.h"
 
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::cli::reconcile {
+
+BOOST_DESCRIBE_STRUCT(LostOrder, (),
+                      (charged, key_hash, amount, items, source, cause, charge_unknown))
+BOOST_DESCRIBE_STRUCT(UnresolvedOrder, (), (order_id, lost))
+
 namespace {
 
 constexpr postgres::Statement kUnresolvedLostOrders{
-    "SELECT order_id, charged, key_hash, currency, amount_minor, items, source, cause, "
-    "charge_unknown FROM orders.lost_order WHERE resolved_at IS NULL ORDER BY order_id"};
+    "SELECT order_id, charged, coalesce(key_hash, '') AS key_hash, currency, amount_minor, items, "
+    "source, cause, charge_unknown FROM orders.lost_order "
+    "WHERE resolved_at IS NULL ORDER BY order_id"};
 constexpr postgres::Statement kResolveLostOrder{
     "UPDATE orders.lost_order SET resolved_at = now(), note = $2 "
     "WHERE order_id = $1 AND resolved_at IS NULL"};
@@ -18,19 +25,7 @@ constexpr postgres::Statement kResolutionNote{
 
 absl::StatusOr<std::vector<UnresolvedOrder>> unresolved_lost_orders(postgres::Pool& pool,
                                                                     base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kUnresolvedLostOrders, {}, deadline));
-  std::vector<UnresolvedOrder> unresolved;
-  for (const postgres::Row row : rows) {
-    unresolved.push_back({row.text("order_id"),
-                          {.charged = row.boolean("charged"),
-                           .key_hash = row.maybe_bytes("key_hash").value_or(""),
-                           .amount = {row.text("currency"), row.int64("amount_minor")},
-                           .items = row.text("items"),
-                           .source = row.text("source"),
-                           .cause = row.text("cause"),
-                           .charge_unknown = row.boolean("charge_unknown")}});
-  }
-  return unresolved;
+  return postgres::all<UnresolvedOrder>(pool.query(kUnresolvedLostOrders, {}, deadline));
 }
 
 absl::Status resolve_lost_order(postgres::Pool& pool, const std::string& order_id,
@@ -38,10 +33,11 @@ absl::Status resolve_lost_order(postgres::Pool& pool, const std::string& order_i
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool.query(kResolveLostOrder, {order_id, note}, deadline));
   if (rows.affected() == 1) return absl::OkStatus();
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto earlier, pool.query(kResolutionNote, {order_id}, deadline));
-  if (!earlier.empty())
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto earlier, postgres::maybe_one<std::string>(pool.query(
+                                                     kResolutionNote, {order_id}, deadline)));
+  if (earlier)
     return absl::FailedPreconditionError(order_id + " was already resolved, with the note '" +
-                                         earlier[0].text("note") + "'; nothing was changed");
+                                         *earlier + "'; nothing was changed");
   return absl::NotFoundError(order_id +
                              " is not a lost order; './bookstore reconcile --dry-run' lists them");
 }

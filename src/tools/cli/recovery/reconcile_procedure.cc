@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "cli/audit/damaged_orders.h"
 #include "cli/recovery/reconcile_store.h"
 #include "executor_client/cluster_report.h"
 
@@ -27,6 +28,14 @@ bool has_expected_voters(const contracts::executor::StatusReply& leader) {
   return voters >= static_cast<int64_t>(leader.expected_voters());
 }
 
+absl::Status require_undamaged_orders(postgres::Pool& pool) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto damaged, find_damaged_orders(pool, /*first_order_id=*/""));
+  if (damaged.empty()) return absl::OkStatus();
+  return absl::DataLossError(
+      absl::StrCat(damaged.begin()->second.message(),
+                   "; repair the orders that './bookstore audit' lists first"));
+}
+
 }  // namespace
 
 Procedure::Procedure(postgres::Pool& pool, Config config)
@@ -35,6 +44,8 @@ Procedure::Procedure(postgres::Pool& pool, Config config)
       payment_({.peer = "payment", .addresses = {config_.payment}}, pool.clock(), random_) {}
 
 absl::StatusOr<Procedure::Assessment> Procedure::assess() {
+  // `force-new` must work at once, so it fails only for the rows that its plan needs.
+  if (!config_.force_new) BOOKSTORE_RETURN_IF_ERROR(require_undamaged_orders(pool_));
   const auto settled = [](const Survey& survey) {
     return !survey.leader.empty() || !survey.closed_reason.empty() || survey.logs.empty();
   };

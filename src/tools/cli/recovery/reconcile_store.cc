@@ -5,8 +5,12 @@
 #include "base/status.h"
 #include "causality/vector_clock.h"
 #include "payment/calls.h"
+#include "postgres/decode.h"
 
 namespace bookstore::cli::reconcile {
+
+BOOST_DESCRIBE_STRUCT(UnmatchedApprovals, (), (count, until))
+
 namespace {
 
 using postgres::Batch;
@@ -17,7 +21,7 @@ using postgres::Statement;
 constexpr Statement kTryLock{"SELECT pg_try_advisory_lock(1919247215) AS locked"};
 
 constexpr Statement kCountApprovals{
-    "SELECT count(*) AS approvals, coalesce(max(outcome_at), now())::text AS until "
+    "SELECT count(*), coalesce(max(outcome_at), now())::text AS until "
     "FROM payment.ledger WHERE step <> 'cancel' AND outcome IN ('approved', 'differs') "
     "AND outcome_at IS NOT NULL"};
 // Counts the approvals of the keys $1. A listing of the provider $3 since $4 does not cover all
@@ -206,37 +210,39 @@ absl::Status add_differing_refunds(postgres::Pool& pool, const ProviderPage& pag
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
       pool.query(kDifferingRefunds, {order_ids, keys, outcomes, attempt_ids}, deadline));
-  for (const postgres::Row row : rows) records.differing_refunds.insert(row.text("order_id"));
-  return absl::OkStatus();
+  return postgres::read_each(rows, [&](const postgres::Row& row) {
+    records.differing_refunds.insert(row.text("order_id"));
+  });
 }
 
 void read_order_records(const postgres::Row& row, Records& records) {
   OrderRecords& order = records.orders[row.text("order_id")];
-  order.hold = ::bookstore::inventory::parse_state(row.raw("hold")).value_or(HoldState::kNone);
-  order.payment =
-      ::bookstore::payment::parse_state(row.raw("payment")).value_or(PaymentState::kNone);
+  if (!row.is_null("hold"))
+    order.hold = postgres::parsed(row, "hold", ::bookstore::inventory::parse_state);
+  if (!row.is_null("payment"))
+    order.payment = postgres::parsed(row, "payment", ::bookstore::payment::parse_state);
   order.refusal = row.raw("refusal");
   order.intent_id = row.raw("intent_id");
   const auto steps = row.texts("steps"), outcomes = row.texts("outcomes"),
              reasons = row.texts("reasons");
-  for (size_t i = 0; i < steps.size(); ++i) {
-    order.ledger[steps[i]] = {
-        ::bookstore::payment::parse_outcome(outcomes[i]).value_or(Outcome::kUnknown), reasons[i]};
+  for (size_t i = 0; i < steps.size() && row.status().ok(); ++i) {
+    const auto outcome = ::bookstore::payment::parse_outcome(outcomes[i]);
+    if (!outcome) return row.reject("outcome", "has an invalid value");
+    order.ledger[steps[i]] = {*outcome, reasons[i]};
   }
   if (!row.is_null("charged"))
-    order.lost = LostOrder{row.boolean("charged"), row.maybe_bytes("lost_key_hash").value_or("")};
-  const auto state = orders::state_from_text(row.raw("state"));
-  if (!state) return;
-  order.row = StoredOrder{.state = *state,
+    order.lost = LostOrder{row.boolean("charged"), row.maybe_text("lost_key_hash").value_or("")};
+  if (row.is_null("state")) return;
+  order.row = StoredOrder{.state = postgres::parsed(row, "state", orders::state_from_text),
                           .reason = std::string(row.raw("reason")),
                           .revision = row.int64("revision"),
                           .executor_index = static_cast<uint64_t>(row.int64("executor_index")),
-                          .key_hash = row.bytes("key_hash"),
+                          .key_hash = row.text("key_hash"),
                           .amount = {row.text("currency"), row.int64("total_minor")},
                           .has_card = row.boolean("has_card")};
   const auto book_ids = row.texts("book_ids");
   const auto quantities = row.int64s("quantities"), free = row.int64s("free");
-  for (size_t i = 0; i < book_ids.size(); ++i) {
+  for (size_t i = 0; i < book_ids.size() && row.status().ok(); ++i) {
     order.row->lines.push_back({book_ids[i], quantities[i]});
     records.free_stock[book_ids[i]] = free[i];
   }
@@ -339,8 +345,7 @@ absl::StatusOr<postgres::Result> scan_orders(postgres::Pool& pool, const Stateme
 }  // namespace
 
 absl::StatusOr<UnmatchedApprovals> count_approvals(postgres::Pool& pool, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, scan_orders(pool, kCountApprovals, {}, deadline));
-  return UnmatchedApprovals{rows[0].int64("approvals"), rows[0].text("until")};
+  return postgres::one<UnmatchedApprovals>(scan_orders(pool, kCountApprovals, {}, deadline));
 }
 
 absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
@@ -358,7 +363,8 @@ absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
                                          !unmatched.unlisted_subtracted},
                                         deadline));
   unmatched.unlisted_subtracted = true;
-  unmatched.count -= rows[0].int64("approvals");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto matched, postgres::one<int64_t>(rows));
+  unmatched.count -= matched;
   return absl::OkStatus();
 }
 
@@ -374,7 +380,8 @@ absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, R
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool.query(kSettledOperations, {keys, canceled}, deadline));
   std::set<std::string_view> settled;
-  for (const postgres::Row row : rows) settled.insert(row.raw("key"));
+  BOOKSTORE_RETURN_IF_ERROR(
+      postgres::read_each(rows, [&](const postgres::Row& row) { settled.insert(row.raw("key")); }));
   for (const auto& operation : page.operations()) {
     if (operation.kind() == "refund" || settled.contains(operation.key())) continue;
     const auto outcome = operation.outcome() == "open"
@@ -401,8 +408,8 @@ absl::Status add_database_records(postgres::Pool& pool, Records& records, base::
   std::vector<std::string_view> ids;
   for (const auto& [id, order] : records.orders) ids.push_back(id);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, scan_orders(pool, kOrderRecords, {ids}, deadline));
-  for (const postgres::Row row : rows) read_order_records(row, records);
-  return absl::OkStatus();
+  return postgres::read_each(rows,
+                             [&](const postgres::Row& row) { read_order_records(row, records); });
 }
 
 absl::StatusOr<cluster_record::ClusterId> apply_plan(postgres::Pool& pool, const Plan& plan,
@@ -424,8 +431,9 @@ absl::Status request_refund_syncs(postgres::Pool& pool, const Plan& plan, base::
 }
 
 absl::Status lock_reconciliation(postgres::Connection& connection, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kTryLock, {}, deadline));
-  if (rows[0].boolean("locked")) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool locked,
+                             postgres::one<bool>(connection.query(kTryLock, {}, deadline)));
+  if (locked) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "another 'reconcile' or 'cluster force-new' is running on this database; wait for it to end");
 }

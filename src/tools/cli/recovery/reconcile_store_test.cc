@@ -28,7 +28,7 @@ class ReconcileStore : public testing::Test {
   std::string values(const std::string& query) {
     const auto rows = pool().query(
         {"SELECT string_agg(v, ', ' ORDER BY v) AS v FROM (" + query + ") q"}, {}, deadline());
-    return rows.ok() ? std::string((*rows)[0].raw("v")) : rows.status().ToString();
+    return rows.ok() ? std::string(rows->row_or_die().raw("v")) : rows.status().ToString();
   }
   std::string states(const std::string& table) {
     return values(

@@ -25,6 +25,7 @@
 #include "platform/postgres/timeline_watch.h"
 #include "platform/state/executor_folders.h"
 #include "platform/state/original_folder.h"
+#include "postgres/decode.h"
 #include "postgres/schema_version.h"
 
 namespace bookstore::cli {
@@ -33,8 +34,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr postgres::Statement kNewestOrderTime{
-    "SELECT floor(extract(epoch FROM max(created_at)) * 1000)::bigint AS time_ms "
-    "FROM orders.orders"};
+    "SELECT date_trunc('milliseconds', max(created_at)) FROM orders.orders "
+    "WHERE isfinite(created_at)"};
 constexpr postgres::Statement kStoredClosure{"SELECT closed_code AS value FROM executor.cluster"};
 constexpr postgres::Statement kRestoredOverrides{
     "SELECT string_agg(target || '/' || traffic_class || ' (' || mode || ')', ', ' "
@@ -272,7 +273,8 @@ class Restore {
     record_command(url, "database.restore", manifest_ ? manifest_->snapshot_time : "", true);
     BOOKSTORE_ASSIGN_OR_RETURN(const auto newest,
                                connection->query(kNewestOrderTime, {}, deadline));
-    const std::optional<int64_t> newest_ms = newest[0].maybe_int64("time_ms");
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto newest_ms,
+                               postgres::one<std::optional<base::WallMs>>(newest));
     result_.orders = contents_.order_count();
     result_.orders_until = manifest_   ? manifest_->snapshot_time
                            : newest_ms ? base::format_rfc3339(*newest_ms)

@@ -7,7 +7,9 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 #include "suggestions/ranking/co_purchase.h"
+#include "suggestions/ranking/demand.h"
 #include "suggestions/vectors/store.h"
 
 namespace bookstore::cli {
@@ -24,8 +26,7 @@ constexpr postgres::Statement kShopHistoryBooks{
     "WHERE b.book_id > $2 ORDER BY b.book_id LIMIT $3"};
 constexpr postgres::Statement kShopHistoryOrders{
     "SELECT order_id, completed_transaction, coalesce(customer_id, '') AS customer_id, "
-    " encode(customer_key, 'hex') AS customer_key, book_ids, "
-    " extract(epoch FROM ordered_at)::float8 / 604800 AS week "
+    " encode(customer_key, 'hex') AS customer_key, book_ids, ordered_at "
     "FROM orders.published_purchases WHERE (completed_transaction, order_id) > ($1, $2) "
     "ORDER BY completed_transaction, order_id LIMIT $3"};
 
@@ -54,10 +55,10 @@ absl::Status read_shop_books(postgres::Pool& pool, suggestions::HistoryBuilder& 
         const auto rows,
         pool.query(kShopHistoryBooks, {store.neighbours_revision(), after, kShopHistoryPageRows},
                    shop_history_deadline(pool)));
-    for (const postgres::Row& row : rows) {
+    BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
       builder.add_book(suggestions::read_book(row), parse_stored_vector(row.raw("embedding")));
       after = row.text("book_id");
-    }
+    }));
     if (rows.rows() < kShopHistoryPageRows) return absl::OkStatus();
   }
 }
@@ -71,13 +72,14 @@ absl::Status read_shop_orders(postgres::Pool& pool, suggestions::HistoryBuilder&
         const auto rows,
         pool.query(kShopHistoryOrders, {after_transaction, after_order, kShopHistoryPageRows},
                    shop_history_deadline(pool)));
-    for (const postgres::Row& row : rows) {
+    BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
       after_transaction = row.int64("completed_transaction");
       after_order = row.text("order_id");
       const std::string buyer = suggestions::buyer_of(
           {after_order, row.text("customer_id"), row.text("customer_key"), {}}, aliases);
-      builder.add_order(buyer, row.real("week"), row.texts("book_ids"));
-    }
+      builder.add_order(buyer, suggestions::week_of(row.int64("ordered_at")),
+                        row.texts("book_ids"));
+    }));
     if (rows.rows() < kShopHistoryPageRows) return absl::OkStatus();
   }
   return absl::ResourceExhaustedError(

@@ -4,6 +4,7 @@
 #include "base/status.h"
 #include "crypto/platform_key.h"
 #include "platform/state/executor_folders.h"
+#include "postgres/decode.h"
 #include "postgres/schema_version.h"
 
 namespace bookstore::platform {
@@ -30,10 +31,13 @@ constexpr char kResetAdvice[] =
 absl::StatusOr<std::string> read_if_exists(postgres::Connection& connection, const char* table,
                                            const postgres::Statement& query,
                                            base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto exists, connection.query(kTableExists, {table}, deadline));
-  if (!exists[0].boolean("found")) return "";
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const bool exists, postgres::one<bool>(connection.query(kTableExists, {table}, deadline)));
+  if (!exists) return "";
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(query, {}, deadline));
-  return rows.empty() ? "" : std::string(rows[0].raw("value"));
+  if (rows.empty()) return "";
+  return postgres::one<std::string>(
+      rows, [](const postgres::Row& row) { return std::string(row.raw("value")); });
 }
 
 absl::StatusOr<std::string> stored_key_check(postgres::Connection& connection,
@@ -68,10 +72,10 @@ absl::Status check_external_shop(const StateDir& state, const std::string& url,
                                  const base::Clock& clock, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
                              postgres::Connection::open(url, clock, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto exists,
-                             connection->query(kTableExists, {"orders.orders"}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool exists, postgres::one<bool>(connection->query(
+                                                    kTableExists, {"orders.orders"}, deadline)));
   BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*connection, deadline));
-  if (exists[0].boolean("found")) return absl::OkStatus();
+  if (exists) return absl::OkStatus();
   return check_no_executor_logs(state, "the external database is empty");
 }
 

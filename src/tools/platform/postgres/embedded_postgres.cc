@@ -16,6 +16,7 @@
 #include "platform/postgres/postgres_versions.h"
 #include "postgres/connect.h"
 #include "postgres/connection.h"
+#include "postgres/decode.h"
 #include "postgres/health_probe.h"
 
 namespace bookstore::platform {
@@ -358,15 +359,17 @@ absl::Status ensure_vector_extension(const std::string& conninfo, const base::Cl
         "the database needs pgvector: install it on the server, then as a superuser run "
         "CREATE EXTENSION vector in this database"));
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto available, server->query(kVectorAvailable, {}, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto version, server->query(kVectorVersion, {}, deadline));
-  std::string installed_version = version[0].text("extversion");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto available, postgres::maybe_one<std::string>(server->query(
+                                                       kVectorAvailable, {}, deadline)));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      std::string installed_version,
+      postgres::one<std::string>(server->query(kVectorVersion, {}, deadline)));
   // If a newer library has been installed, update the extension's SQL objects to match.
-  if (!available.empty() && is_older_version(installed_version, available[0].text("version"))) {
+  if (available && is_older_version(installed_version, *available)) {
     const absl::Status updated = server->run("ALTER EXTENSION vector UPDATE", deadline);
     // Only the extension's owner may update it. Its current version is checked below.
     if (!absl::IsPermissionDenied(updated)) BOOKSTORE_RETURN_IF_ERROR(updated);
-    if (updated.ok()) installed_version = available[0].text("version");
+    if (updated.ok()) installed_version = *available;
   }
   return check_vector_version(installed_version);
 }

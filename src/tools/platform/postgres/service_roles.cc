@@ -14,6 +14,7 @@
 #include "platform/state/install_paths.h"
 #include "postgres/connect.h"
 #include "postgres/connection.h"
+#include "postgres/decode.h"
 
 namespace bookstore::platform {
 namespace {
@@ -28,6 +29,12 @@ constexpr postgres::Statement kRolePrefix{
     " (SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = current_user) AS may_create, "
     " quote_ident(current_user) AS administrator, name "
     "FROM (SELECT current_database()::text AS name) d"};
+
+struct RoleNames {
+  std::string prefix, administrator, name;
+  bool may_create = false;
+};
+BOOST_DESCRIBE_STRUCT(RoleNames, (), (prefix, administrator, name, may_create))
 
 constexpr postgres::Statement kServiceRoleExists{"SELECT to_regrole($1) IS NOT NULL AS found"};
 
@@ -96,9 +103,9 @@ absl::StatusOr<ServiceDatabases> create_roles(postgres::Connection& connection,
     // Of two values for one keyword, libpq uses the later.
     roles[service] = absl::StrCat(conninfo, " user=", role, " password=", conninfo_value(password));
     if (settings.on_password_change) {
-      BOOKSTORE_ASSIGN_OR_RETURN(const auto exists,
-                                 connection.query(kServiceRoleExists, {role}, deadline));
-      if (exists[0].boolean("found") && password_is_rejected(roles[service], clock, deadline))
+      BOOKSTORE_ASSIGN_OR_RETURN(const auto exists, postgres::one<bool>(connection.query(
+                                                        kServiceRoleExists, {role}, deadline)));
+      if (exists && password_is_rejected(roles[service], clock, deadline))
         settings.on_password_change(role);
     }
     BOOKSTORE_RETURN_IF_ERROR(connection.query(kSelectRole, {role, password}, deadline).status());
@@ -122,17 +129,17 @@ absl::StatusOr<ServiceDatabases> apply_service_roles(const std::string& administ
                                                      base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
                              postgres::Connection::open(administrator, clock, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto names, connection->query(kRolePrefix, {}, deadline));
-  if (!names[0].boolean("may_create")) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto names, postgres::one<RoleNames>(connection->query(kRolePrefix, {}, deadline)));
+  if (!names.may_create) {
     return absl::PermissionDeniedError(
-        "the role cannot create roles; as a superuser, run ALTER ROLE " +
-        names[0].text("administrator") + " CREATEROLE");
+        "the role cannot create roles; as a superuser, run ALTER ROLE " + names.administrator +
+        " CREATEROLE");
   }
   // Without a name, libpq would choose the database that is named like the role.
   const std::string conninfo = absl::StrCat(postgres::split_password(administrator).conninfo,
-                                            " dbname=", conninfo_value(names[0].text("name")));
-  const auto roles =
-      create_roles(*connection, conninfo, names[0].text("prefix"), settings, clock, deadline);
+                                            " dbname=", conninfo_value(names.name));
+  const auto roles = create_roles(*connection, conninfo, names.prefix, settings, clock, deadline);
   if (!roles.ok()) return base::annotate(roles.status(), "cannot create the services' roles");
   return roles;
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "postgres/decode.h"
 
 namespace bookstore::platform {
 namespace {
@@ -17,6 +18,11 @@ constexpr base::DurationMs kTimelinePollMs = 1'000;
 constexpr postgres::Statement kTimelineOfSystem{
     "SELECT system_identifier::text AS system, "
     " left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) AS timeline FROM pg_control_system()"};
+
+struct SystemTimeline {
+  std::string system, timeline;
+};
+BOOST_DESCRIBE_STRUCT(SystemTimeline, (), (system, timeline))
 
 bool is_timeline_unavailable(const absl::Status& status) {
   const std::string state = postgres::sqlstate(status);
@@ -66,9 +72,10 @@ absl::Status TimelineWatch::check_timeline(base::Deadline deadline) {
   if (connection == nullptr || !connection->alive()) {
     BOOKSTORE_ASSIGN_OR_RETURN(connection, postgres::Connection::open(conninfo_, clock_, deadline));
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection->query(kTimelineOfSystem, {}, deadline));
-  const std::filesystem::path file = folder_ / ("database-" + rows[0].text("system") + ".timeline");
-  const std::string now = rows[0].text("timeline");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto server, postgres::one<SystemTimeline>(connection->query(
+                                                    kTimelineOfSystem, {}, deadline)));
+  const std::filesystem::path file = folder_ / ("database-" + server.system + ".timeline");
+  const std::string& now = server.timeline;
   const std::string newest = base::read_file(file).value_or("");
   if (now < newest) {
     return absl::FailedPreconditionError(absl::StrCat(

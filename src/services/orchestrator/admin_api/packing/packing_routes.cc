@@ -56,8 +56,10 @@ void show_orders_to_pack(const RouteContext& context, const ExchangePtr& exchang
   const auto packing = documents::read_packing(context.pool, *order_ids, deadline);
   if (!packing.ok()) return respond_database_error(*exchange, packing.status());
   exchange->respond(http::json_response(
-      200,
-      json::Object{{"orders", documents::packing_json(*packing)}, {"next_cursor", next_cursor}}));
+      200, json::Object{
+               {"orders", documents::packing_json(*packing)},
+               {"damaged", json::Array(packing->damaged_ids.begin(), packing->damaged_ids.end())},
+               {"next_cursor", next_cursor}}));
 }
 
 // Parses a comma-separated list and drops repeated ids. Returns InvalidArgument if it is invalid.
@@ -87,7 +89,7 @@ void show_packing_page(const RouteContext& context, decltype(&documents::pick_li
   if (!order_ids.ok()) return respond_database_error(*exchange, order_ids.status());
   auto packing = documents::read_packing(context.pool, *order_ids, deadline);
   if (!packing.ok()) return respond_database_error(*exchange, packing.status());
-  if (packing->records.size() < order_ids->size()) {
+  if (packing->records.size() + packing->damaged_ids.size() < order_ids->size()) {
     return respond_error(*exchange, "no_such_order", "",
                          {{"query:orders", "unknown", "One of these orders does not exist."}});
   }

@@ -22,8 +22,8 @@ class HistoryWriter {
     size_t rows_max = 20'000;
   };
 
-  // Starts the thread. `pool` must outlive the writer. The destructor tries for up to 5 s to write
-  // the queued rows.
+  // Starts the thread. `pool` must outlive the writer. The destructor flushes the queue, giving up
+  // at the first failed write.
   HistoryWriter(Config config, postgres::Pool& pool);
 
   // Queues a history. Does not block on the database.

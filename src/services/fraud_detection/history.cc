@@ -14,6 +14,8 @@ namespace {
 
 constexpr base::DurationMs kDatabaseTimeoutMs = 5'000;
 constexpr base::DurationMs kRetryMs = 1'000;
+// Long enough for a full queue, so that only a failed write ends the final flush.
+constexpr base::DurationMs kAttemptsShutdownMs = 600'000;
 constexpr base::DurationMs kSweepIntervalMs = kMinuteMs;
 constexpr base::DurationMs kDroppedLogIntervalMs = 10'000;
 constexpr int64_t kSweepRowsMax = 5'000;
@@ -163,7 +165,8 @@ bool History::initial_load() {
   if (!status.ok()) return false;
   base::DurationMs linger_ms = config_.flush_ms;
   if (config_.poll_interval_ms > 0) linger_ms = std::min(linger_ms, config_.poll_interval_ms);
-  writer_.start("attempt-writer", {.linger_ms = linger_ms, .retry_ms = kRetryMs});
+  writer_.start("attempt-writer",
+                {.linger_ms = linger_ms, .retry_ms = kRetryMs, .shutdown_ms = kAttemptsShutdownMs});
   const std::lock_guard lock(mutex_);
   is_loaded_ = true;
   load_finished_.notify_all();
@@ -261,8 +264,9 @@ absl::Status History::write(const std::vector<Item>& items, base::Deadline deadl
     if (!declined.empty()) batch.add(kDecline, {declined, declined_at});
     return batch.run(transaction.deadline()).status();
   };
-  absl::Status status = postgres::in_transaction(pool_, deadline, store,
-                                                 {.durability = postgres::Durability::kRelaxed});
+  absl::Status status =
+      postgres::in_transaction(pool_, deadline.at_most(pool_.clock(), kDatabaseTimeoutMs), store,
+                               {.durability = postgres::Durability::kRelaxed});
   record_result(status, "writing");
   if (status.ok()) written_.increment(items.size());
   return status;

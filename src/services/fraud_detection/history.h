@@ -54,7 +54,7 @@ class History {
 
   // Starts the reading thread, which runs `loaded` with no lock held. `pool` and `metrics` must
   // outlive this object, and `metrics` must not be rendered afterwards. If the initial load has
-  // finished, the destructor tries for up to 5 s to write the queued items.
+  // finished, the destructor flushes the queue, giving up at the first failed write.
   History(postgres::Pool& pool, Config config, telemetry::Registry& metrics, PageCallback loaded);
 
   // These queue an attempt or a decline for writing. Items with intent 0 are ignored.

@@ -47,7 +47,7 @@ struct Call {
   curl_slist* lines = nullptr;  // HTTP headers or SMTP recipients.
   std::array<char, CURL_ERROR_SIZE> error{};
   std::string body;
-  bool blocked = false;
+  bool blocked = false;  // Of the last address that was tried.
   int send_attempts = 0;
 };
 
@@ -63,10 +63,8 @@ curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* to) {
   auto& call = *static_cast<Call*>(data);
   if (call.options.may_connect) {
     const auto address = address_of(*to);
-    if (!address || !call.options.may_connect(*address)) {
-      call.blocked = true;
-      return CURL_SOCKET_BAD;
-    }
+    call.blocked = !address || !call.options.may_connect(*address);
+    if (call.blocked) return CURL_SOCKET_BAD;
   }
   return socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
 }

@@ -119,6 +119,15 @@ TEST(UserAgent, RedirectNeedsOptionAndAllowedAddressAndProtocol) {
   EXPECT_EQ(redirect("file:///etc/passwd", 1), Failure::kInvalid);
 }
 
+TEST(UserAgent, BlockedAddressDoesNotHideFailureOfNextAddress) {
+  int addresses = 0;
+  const Transfer transfer =
+      send_once({.url = "http://localhost:1"},
+                {.may_connect = [&](const base::IpAddress&) { return ++addresses > 1; }});
+  if (addresses == 1) GTEST_SKIP() << "localhost has only one address";
+  EXPECT_EQ(transfer.failure, Failure::kNetwork);
+}
+
 TEST(UserAgent, UsesProxyOnlyForHttpsWithOptionAndWithoutFilter) {
   const auto uses_proxy = [](const std::string& scheme, UserAgentOptions options) {
     ScriptedServer proxy({""});

@@ -3,10 +3,23 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "i18n/locale_data.h"
 #include "json/json.h"
 
 namespace bookstore::documents {
+namespace {
+
+// The owner's names, if there are any, replace ICU's.
+std::string month_text(int month, const Formats& formats) {
+  const std::string own_names = formats.text("format.months");
+  if (own_names.empty()) return i18n::month_name(month, formats.language());
+  std::vector<std::string> names = absl::StrSplit(own_names, ',');
+  names.resize(12, std::to_string(month));
+  return names[static_cast<size_t>(month - 1)];
+}
+
+}  // namespace
 
 Formats::Formats(const Shop& shop, std::string_view language) : templates_(*shop.templates) {
   const std::vector<std::string> known = templates_.languages();
@@ -42,7 +55,7 @@ std::string Formats::date(base::WallMs time_ms) const {
   return templates_.render("format.date", language_,
                            {{"day", std::to_string(civil.day)},
                             {"month", std::to_string(civil.month)},
-                            {"month_name", i18n::month_name(civil.month, language_)},
+                            {"month_name", month_text(civil.month, *this)},
                             {"year", std::to_string(civil.year)}});
 }
 

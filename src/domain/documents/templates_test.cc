@@ -124,6 +124,16 @@ TEST(Formats, NumbersAndDatesFollowTheLanguage) {
   EXPECT_EQ(german.date(last_second_ms), "31. März 2026");
 }
 
+TEST(Formats, OwnersMonthNamesAreOptional) {
+  const auto templates = Templates::create(
+      {{"strings.de.json", R"({"format.months": "Jänner,Feber"})"}, {"strings.fr.json", "{}"}});
+  ASSERT_TRUE(templates.ok()) << templates.status();
+  const Shop shop = example_shop(*templates);
+  const base::WallMs time_ms = base::wall_from_civil({2026, 2, 3, 0, 0, 0});
+  EXPECT_EQ(Formats(shop, "de").date(time_ms), "3. Feber 2026");
+  EXPECT_EQ(Formats(shop, "fr").date(time_ms), "3 février 2026");
+}
+
 TEST(Formats, UnknownLanguageSelectsTheDefaultOfTheLegalPages) {
   Shop shop = example_shop(Templates::built_in());
   for (const auto& [legal, expected] : {std::pair{"de", "de"}, {"et", "en"}}) {

@@ -63,10 +63,13 @@ constexpr TableOption kOptions[] = {
      "Trust X-Forwarded-For from this machine, where a reverse proxy usually runs"},
 
     // The options that process::Process reads
+    {"config", kAllServices, kFile, "", "Configuration file (TOML or INI)",
+     kSetByUp | kNotInherited},
     {"listen", kAllServices, kAddress, "", "Listen address; port 0 selects a free port",
      kSetByUp | kNotInherited},
     {"metrics-listen", kAllServices, kAddress, "",
-     "Address of /metrics, /healthz and /readyz (default: port of --listen + 1000)",
+     "Address of /metrics, /healthz, /readyz and /readyz/local (default: --listen with its port + "
+     "1000; for the orchestrator, on 127.0.0.1)",
      kSetByUp | kNotInherited},
     {"reuse-port", kAllServices, kFlag, "false",
      "Bind HTTP ports with SO_REUSEPORT, as required for ports that `up` has reserved", kSetByUp},
@@ -260,7 +263,7 @@ constexpr TableOption kOptions[] = {
      kRequired | kSetByUp},
     {"member", kExecutor, integer(1, 1'000'000), "1", "ID of this member in the cluster",
      kSetByUp | kNotInherited},
-    {"members", kExecutor, list("ID=HOST:PORT[,…]"), "",
+    {"members", kExecutor, text("ID=HOST:PORT[,…]"), "",
      "Known addresses of cluster members; the same on all members", kSetByUp | kNotInherited},
     {"bootstrap-expect", kExecutor, integer(0, 7), "0",
      "Members that must respond before a new shop's cluster is bootstrapped (0: all in --members)",
@@ -305,7 +308,7 @@ constexpr TableOption kOptions[] = {
      "Rules file; reloaded when it changes (default: the built-in data/fraud_rules.json)"},
     {"fraud-shadow-rules", kFraud, kFile, "",
      "Second rules file, evaluated unless a shadow model exists; does not affect verdicts"},
-    {"ip-countries", kFraud, list("FILE[,…]"), "",
+    {"ip-countries", kFraud, text("FILE[,…]"), "",
      "IP geolocation files (default: those of the tor-geoipdb package, if it is installed)"},
     {"shared-counters", kFraud, kFlag, "false",
      "Share velocity counters with other instances through the database", kSetByUp},

@@ -39,6 +39,12 @@ TEST(OptionTable, HoldFormatEndsAtTheNewestFormat) {
   EXPECT_EQ(find_option(kExecutor, "hold-format")->type.max, order_executor::kFormat);
 }
 
+TEST(OptionTable, NoneIsAnEmptyListOnlyWhereItIsDocumented) {
+  EXPECT_EQ(options_of(kUp).list("allow-origin").size(), 0u);
+  EXPECT_EQ(options_of(kExecutor).set("members", "none").list("members").size(), 1u);
+  EXPECT_EQ(options_of(kFraud).set("ip-countries", "none").list("ip-countries").size(), 1u);
+}
+
 TEST(OptionTable, SummaryOmitsCredentials) {
   for (const Service& service : services()) {
     process::Options options = options_of(service.program);
@@ -51,6 +57,8 @@ TEST(OptionTable, SummaryOmitsCredentials) {
 TEST(OptionTable, MisplacedSecretIsRejectedAndNotQuoted) {
   const std::array<const char*, 3> cases[] = {
       {"stripe-publishable-key", "sk_live_xyz", "is a secret key"},
+      {"stripe-publishable-key", "pk_live_a sk_live_xyz", "must be one key"},
+      {"stripe-publishable-key", "pk_test_", "must be one key"},
       {"stripe-secret-key-file", "sk_live_xyz", "path of a file"},
       {"stripe-secret-key-file", "/shop/sk_live_xyz0123456789abcdef", "path of a file"},
       {"stripe-webhook-secret-file", "whsec_xyz", "path of a file"},

@@ -105,10 +105,14 @@ std::string check_date(const std::string& value) {
 }
 
 std::string check_publishable_key(const std::string& value) {
-  if (!has_key_prefix(value)) return "must start with pk_test_ or pk_live_";
-  if (value.starts_with("pk_")) return "";
-  return "the value is a secret key, which every visitor could read; use the publishable key "
-         "(pk_test_… or pk_live_…)";
+  if (has_key_prefix(value) && !value.starts_with("pk_"))
+    return "the value is a secret key, which every visitor could read; use the publishable key "
+           "(pk_test_… or pk_live_…)";
+  const auto is_allowed = [](char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  if (has_key_prefix(value) && value.size() >= 9 && value.size() <= 255 &&
+      std::ranges::all_of(value, is_allowed))
+    return "";
+  return "must be one key that starts with pk_test_ or pk_live_";
 }
 
 std::string check_stripe_url(const std::string& value) {

@@ -12,6 +12,12 @@ namespace {
 constexpr int kExitWrongOption = 2;
 
 CLI::Option* add_option(CLI::App& app, const Option& option) {
+  if (option.name == "config") {
+    // CLI11 2.1 reads the file before the environment, so the variable is passed as the default.
+    const char* const variable = std::getenv("BOOKSTORE_CONFIG");
+    const std::string file = variable == nullptr ? "" : variable;
+    return app.set_config("--config", file, option.help, !file.empty());
+  }
   if (option.type.kind == OptionType::Kind::kFlag) return app.add_flag("--" + option.name);
   const auto error_of = [&option](const std::string& value) -> std::string {
     if (value.empty() && option.required) return "the value is empty";
@@ -41,11 +47,6 @@ void store_values(const CLI::App& app, Options& options) {
 
 std::optional<int> parse_command_line(Program& program, int argc, const char* const* argv) {
   CLI::App app(program.description, program.name);
-  // CLI11 2.1 reads the file before the environment, so the variable is passed as the default.
-  const char* const variable = std::getenv("BOOKSTORE_CONFIG");
-  const std::string file = variable == nullptr ? "" : variable;
-  app.set_config("--config", file, "Configuration file (TOML or INI)", !file.empty())
-      ->envname("BOOKSTORE_CONFIG");
   app.allow_config_extras(CLI::config_extras_mode::error);
   app.set_version_flag("--version", program.name + " " + version());
   app.get_formatter()->column_width(36);

@@ -81,7 +81,7 @@ base::DurationMs Options::duration_ms(std::string_view name) const {
 
 std::vector<std::string> Options::list(std::string_view name) const {
   const std::string value = text(name);
-  if (value == "none") return {};
+  if (value == "none" && declarations_[index_of(name)].type.kind == Kind::kList) return {};
   return absl::StrSplit(value, ',', absl::SkipEmpty());
 }
 

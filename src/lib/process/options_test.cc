@@ -35,6 +35,7 @@ class OptionsTest : public ::testing::Test {
                         .type = configuration::text("URL"),
                         .default_value = "default",
                         .secret = true},
+                       {"config", configuration::kFile},
                        {"threads", configuration::integer(1, 64), "4"},
                        {"loud", configuration::kFlag, "false"},
                        {"listen", configuration::kAddress, "127.0.0.1:7102"},
@@ -106,6 +107,7 @@ TEST_F(OptionsTest, FlagOverridesFileAndFileOverridesEnvironment) {
   unsetenv("BOOKSTORE_LOUD");
   EXPECT_EQ(options_.text("database"), "from-file");
   EXPECT_EQ(options_.integer("threads"), 3);
+  EXPECT_THAT(options_.summary(), HasSubstr("--config=" + file));
   EXPECT_TRUE(options_.flag("loud"));
 }
 
@@ -115,6 +117,7 @@ TEST_F(OptionsTest, ConfigVariableSelectsFileWhichMustExist) {
   setenv("BOOKSTORE_CONFIG", file.c_str(), 1);
   EXPECT_EQ(parse({}), std::nullopt);
   EXPECT_EQ(options_.integer("threads"), 7);
+  EXPECT_THAT(options_.summary(), HasSubstr("--config=" + file));
   std::remove(file.c_str());
   EXPECT_EQ(parse({}), 2);
   unsetenv("BOOKSTORE_CONFIG");

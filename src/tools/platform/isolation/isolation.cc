@@ -36,9 +36,9 @@ constexpr std::string_view kInheritedVariables[] = {
 constexpr std::string_view kProxyVariables[] = {"https_proxy", "HTTPS_PROXY", "no_proxy",
                                                 "NO_PROXY"};
 
-// The configuration file of a single process, and variables of the command-line tools.
-constexpr std::string_view kWithheldVariables[] = {
-    "BOOKSTORE_CONFIG", "BOOKSTORE_URL", "BOOKSTORE_TOKEN_FILE", "BOOKSTORE_CERTIFICATES"};
+// Variables of the command-line tools.
+constexpr std::string_view kWithheldVariables[] = {"BOOKSTORE_URL", "BOOKSTORE_TOKEN_FILE",
+                                                   "BOOKSTORE_CERTIFICATES"};
 
 bool is_withheld(std::string_view variable) {
   for (const auto& option : configuration::option_table())

@@ -105,7 +105,9 @@ CREATE TABLE orders.orders (
   CHECK (state <> 'completed' OR completed_transaction IS NOT NULL),
   CONSTRAINT orders_awaiting_payment_check CHECK (
     state <> 'awaiting_payment' OR num_nulls(pay_until, payment_due_at, submit_bytes) = 0),
-  CHECK (delivery_days_min BETWEEN 0 AND delivery_days_max)
+  CHECK (delivery_days_min BETWEEN 0 AND delivery_days_max),
+  -- An infinite time would fail the statements that compute with the times of all rows.
+  CHECK (isfinite(updated_at) AND isfinite(payment_due_at) AND isfinite(accept_before))
 ) WITH (toast_tuple_target = 1280);
 
 -- LZ4 is much faster than the default compression, but is optional in PostgreSQL.
@@ -430,7 +432,9 @@ CREATE TABLE orders.refund_sync (
   due_at      timestamptz NOT NULL DEFAULT now(),  -- not before lease_until
   lease_until timestamptz NOT NULL DEFAULT '-infinity',  -- also identifies the lease
   wakeups     bigint NOT NULL DEFAULT 1,  -- requests since the row was last leased
-  tries       integer NOT NULL DEFAULT 0
+  tries       integer NOT NULL DEFAULT 0,
+  -- An infinite time would fail the statements that compute with the times of all rows.
+  CHECK (isfinite(due_at) AND lease_until < 'infinity')
 );
 CREATE INDEX refund_sync_due ON orders.refund_sync (due_at);
 
@@ -457,7 +461,9 @@ CREATE TABLE orders.change (
   version    bigint NOT NULL,
   type       text   NOT NULL,
   data       jsonb  NOT NULL,
-  created_at timestamptz NOT NULL DEFAULT now()
+  created_at timestamptz NOT NULL DEFAULT now(),
+  -- An infinite time would fail the statements that compute with the times of all rows.
+  CHECK (isfinite(created_at))
 ) WITH (autovacuum_vacuum_scale_factor = 0.02);  -- Workers skip dead index entries until a vacuum.
 CREATE UNIQUE INDEX change_undispatched ON orders.change (sequence) WHERE position IS NULL;
 CREATE UNIQUE INDEX change_by_position ON orders.change (position) WHERE position IS NOT NULL;
@@ -514,7 +520,9 @@ CREATE TABLE orders.destination (
   lease_until    timestamptz NOT NULL DEFAULT '-infinity',
   failures       integer NOT NULL DEFAULT 0,    -- consecutive failed attempts
   paused_until   timestamptz NOT NULL DEFAULT '-infinity',
-  last_error     text   NOT NULL DEFAULT ''
+  last_error     text   NOT NULL DEFAULT '',
+  -- An infinite time would fail the statements that compute with the times of all rows.
+  CHECK (lease_until < 'infinity' AND paused_until < 'infinity')
 );
 INSERT INTO orders.destination (destination_id, url) VALUES (0, '');
 
@@ -531,7 +539,9 @@ CREATE TABLE orders.message (
   created_at     timestamptz NOT NULL DEFAULT now(),
   queued_at      timestamptz NOT NULL DEFAULT now(),  -- the start of the retry budget
   due_at         timestamptz NOT NULL DEFAULT now(),
-  UNIQUE (order_id, destination_id, kind, reference)
+  UNIQUE (order_id, destination_id, kind, reference),
+  -- An infinite time would fail the statements that compute with the times of all rows.
+  CHECK (isfinite(queued_at) AND isfinite(due_at))
 ) WITH (autovacuum_vacuum_scale_factor = 0.02);
 -- New messages come first, so that messages that are always refused cannot delay them.
 CREATE INDEX message_due ON orders.message (destination_id, least(attempts, 1), due_at, message_id)

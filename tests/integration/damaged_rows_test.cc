@@ -1,4 +1,4 @@
-// Damages each nullable, array and encoded column of an order. No process may exit, and other
+// Damages each nullable, array, time and encoded column of an order. No process may exit, and other
 // orders must still be sold and packed (docs/adr/0109).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -26,7 +26,8 @@ constexpr char kDamages[] = R"sql(
     (NOT attnotnull AND typname = 'text', $$'?'$$),
     (NOT attnotnull AND typname IN ('int4', 'int8'), '-1'),
     (NOT attnotnull AND typname = 'float8', $$'NaN'$$),
-    (NOT attnotnull AND typname = 'timestamptz', $$'infinity'$$),
+    (typname = 'timestamptz', $$'infinity'$$),
+    (typname = 'timestamptz', $$'-infinity'$$),
     (typcategory = 'A', 'array_append(%I[2:], NULL)'),
     (typcategory = 'A', 'ARRAY[%I]'),
     (typcategory = 'A', $$'{}'$$),

@@ -50,6 +50,7 @@ function Entry({ order }: { order: Order }) {
       {authors ? <Covers books={lines.slice(0, 4).map(({ book_id, title }, i) => ({ id: book_id, title, authors: authors[i] }))} /> : <div className="standing" />}
       <div>
         <h2><Link href={`/orders/${id}`}>{formatDate(created_at)}</Link></h2>
+        {'damaged' in order && <p>{t('orders.damaged')}</p>}
         <p className="small">{lines.map(({ title, condition }, i) => [i > 0 && ', ', <Title key={i} title={title} />, conditionText(condition) && ` (${conditionText(condition)})`])}</p>
       </div>
       <p className={`state ${TONES[status] ?? ''}`}>{t(`orders.status.${status === 'submitting' ? 'received' : status}`)}</p>

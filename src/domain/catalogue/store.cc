@@ -311,12 +311,15 @@ absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline de
   if (!cursor.empty() && rows.empty()) {
     // An empty page is valid because the remaining books may have sold out or been deleted. The
     // cursor is invalid only if its book does not exist.
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto last, get_all({cursor}, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto last, pool_.query(kGet, {std::vector{cursor}}, deadline));
     if (last.empty()) return absl::InvalidArgumentError("unknown cursor");
   }
   Page page{.books = postgres::undamaged(rows, read_book)};
-  if (page.books.size() > limit) page.books.pop_back();
-  if (rows.rows() > limit && !page.books.empty()) page.next_cursor = page.books.back().book.id;
+  if (rows.rows() <= limit) return page;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto ids,
+                             postgres::all<std::string>(rows));  // Also of the damaged books.
+  std::erase_if(page.books, [&](const ListedBook& listed) { return listed.book.id == ids[limit]; });
+  page.next_cursor = ids[limit - 1];
   return page;
 }
 

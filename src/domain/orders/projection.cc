@@ -139,7 +139,7 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
                     std::ranges::max(transitions, {}, &Transition::index).index});
         }
         BOOKSTORE_ASSIGN_OR_RETURN(auto results, transaction.commit(std::move(last)));
-        rows = postgres::undamaged<ProjectedRow>(results.front());  // The others stay unsettled.
+        BOOKSTORE_ASSIGN_OR_RETURN(rows, postgres::all<ProjectedRow>(results.front()));
         // The result has the rows' values from before the update. If a transition was legal but not
         // applied, the row changed concurrently and the projection must be retried. That is safe
         // because it is idempotent.

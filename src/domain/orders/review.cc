@@ -56,7 +56,13 @@ absl::StatusOr<OrderForReview> Store::read_review(const base::OrderId& order_id,
 absl::StatusOr<std::vector<OrderForReview>> Store::overdue_reviews(size_t limit,
                                                                    base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kOverdueReviews, {limit}, deadline));
-  return postgres::undamaged<OrderForReview>(rows);
+  // Declining needs only the id, revision and clock. Damaged orders that were left out would fill
+  // the limit of every sweep.
+  std::vector<OrderForReview> overdue;
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    overdue.push_back(postgres::as<OrderForReview>(row));
+  }).IgnoreError();
+  return overdue;
 }
 
 absl::StatusOr<std::optional<int32_t>> Store::decide_review(const ReviewDecision& decision,

@@ -82,6 +82,17 @@ absl::StatusOr<postgres::Result> run_locked(postgres::Pool& pool, const Statemen
   return std::move(results.back());
 }
 
+// Keeps a damaged row, without the unreadable field, so that an operator can retry or delete it.
+template <class T>
+absl::StatusOr<std::vector<T>> listed(const absl::StatusOr<postgres::Result>& rows) {
+  BOOKSTORE_RETURN_IF_ERROR(rows.status());
+  std::vector<T> values;
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    values.push_back(postgres::as<T>(row));
+  }).IgnoreError();
+  return values;
+}
+
 }  // namespace
 
 absl::StatusOr<std::vector<Message>> list_messages(postgres::Pool& pool, const MessageQuery& query,
@@ -92,9 +103,9 @@ absl::StatusOr<std::vector<Message>> list_messages(postgres::Pool& pool, const M
   if (!query.channel.empty()) channels = {query.channel == kChannels[0] ? 0 : 1};
   std::vector<postgres::Param> params = {statuses, channels, query.before_id, query.limit};
   if (query.order_id.empty())
-    return postgres::all<Message>(pool.query(kListMessages, std::move(params), deadline));
+    return listed<Message>(pool.query(kListMessages, std::move(params), deadline));
   params.emplace_back(query.order_id);
-  return postgres::all<Message>(pool.query(kListMessagesOfOrder, std::move(params), deadline));
+  return listed<Message>(pool.query(kListMessagesOfOrder, std::move(params), deadline));
 }
 
 absl::StatusOr<std::optional<Message>> read_message(postgres::Pool& pool, int64_t id,
@@ -120,7 +131,7 @@ absl::Status queue_order_link(postgres::Pool& pool, const base::OrderId& order_i
 
 absl::StatusOr<std::vector<Destination>> list_endpoints(postgres::Pool& pool,
                                                         base::Deadline deadline) {
-  return postgres::all<Destination>(pool.query(kListEndpoints, {}, deadline));
+  return listed<Destination>(pool.query(kListEndpoints, {}, deadline));
 }
 
 absl::StatusOr<std::optional<Destination>> create_endpoint(postgres::Pool& pool,

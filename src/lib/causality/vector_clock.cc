@@ -34,7 +34,7 @@ VectorClock::Entry* VectorClock::find_or_insert(const HostName& host) {
 
 bool VectorClock::tick(const HostName& host) {
   Entry* const entry = find_or_insert(host);
-  if (entry == nullptr) return false;
+  if (entry == nullptr || entry->count == UINT64_MAX) return false;
   ++entry->count;
   return true;
 }

@@ -114,6 +114,13 @@ TEST(VectorClock, RejectsNonCanonicalEncodings) {
   EXPECT_FALSE(VectorClock::decode(no_prefix)) << "service prefix is not abbreviated";
 }
 
+TEST(VectorClock, TickAtTheMaximumFailsWithoutWrapping) {
+  VectorClock clock;
+  ASSERT_TRUE(clock.set("a", UINT64_MAX));
+  EXPECT_FALSE(clock.tick("a"));
+  EXPECT_EQ(clock.at("a"), UINT64_MAX);
+}
+
 TEST(VectorClock, SetRemovesAndReinsertsHost) {
   VectorClock clock;
   for (const char* host : {"b", "a", "c"}) ASSERT_TRUE(clock.tick(host));

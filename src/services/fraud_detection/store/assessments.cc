@@ -18,6 +18,8 @@ constexpr size_t kOrderPageRows = 5'000;
 constexpr base::DurationMs kOrderPageTimeoutMs = 30'000;
 constexpr int64_t kExpiredRowsMax = 5'000;
 constexpr std::array<std::string_view, 3> kVerdicts = {"approve", "review", "reject"};
+constexpr char kAssessmentColumns[] =
+    "order_id, at_ms, card, a.email, a.address, network, a.recipient, features, active, shadow";
 
 // The subquery has OFFSET 0, so that each order is looked up by index even with a plan that was
 // made for a small table. A label that precedes its assessment gains subjects, which requires a new
@@ -37,10 +39,11 @@ constexpr postgres::Statement kInsertAssessments{
     "  excluded.shadow))"
     " UPDATE fraud.revision SET token = gen_random_uuid()"
     " WHERE EXISTS (SELECT FROM fraud.label WHERE order_id = ANY($1::text[]))"};
-constexpr postgres::Statement kAssessmentOfOrder{
-    "SELECT * FROM fraud.assessment WHERE order_id = $1"};
-constexpr postgres::Statement kOrderPage{
-    "SELECT a.*, l.fraud, l.known_at_ms FROM fraud.assessment a"
+constexpr postgres::JoinedStatement kAssessmentOfOrder{
+    "SELECT ", kAssessmentColumns, " FROM fraud.assessment a WHERE order_id = $1"};
+constexpr postgres::JoinedStatement kOrderPage{
+    "SELECT ", kAssessmentColumns,
+    ", l.fraud, l.known_at_ms FROM fraud.assessment a"
     " LEFT JOIN fraud.label l USING (order_id)"
     " WHERE a.at_ms >= $1 AND (a.at_ms, a.order_id) < ($2, $3)"
     " ORDER BY a.at_ms DESC, a.order_id DESC LIMIT $4"};

@@ -16,6 +16,8 @@ constexpr int kLabelErrorsMax = 100;
 // Tolerates a difference between the clocks of the caller and this host.
 constexpr base::DurationMs kClockSkewMaxMs = 5 * kMinuteMs;
 constexpr std::array<std::string_view, 3> kLabelSources = {"chargeback", "refund", "review"};
+constexpr char kLabelColumns[] =
+    "order_id, fraud, source, known_at_ms, recorded_by, recorded_at_ms";
 
 // Returns one row per order id, in the same order.
 constexpr postgres::Statement kOrdersToLabel{
@@ -51,11 +53,13 @@ constexpr postgres::Statement kUpsertLabels{
     " DELETE FROM fraud.list_entry WHERE list = 'allow' AND (subject, key) IN ("
     " SELECT s.* FROM stored l LEFT JOIN fraud.assessment a USING (order_id),"
     " LATERAL (VALUES ('card', a.card), ('email', coalesce(a.email, l.email))) s WHERE l.fraud)"};
-constexpr postgres::Statement kLabelOfOrder{"SELECT * FROM fraud.label WHERE order_id = $1"};
-constexpr postgres::Statement kDeleteLabel{
-    "DELETE FROM fraud.label WHERE order_id = $1 RETURNING *"};
-constexpr postgres::Statement kLabelPage{
-    "SELECT * FROM fraud.label WHERE $1 = '' OR order_id < $1 ORDER BY order_id DESC LIMIT $2"};
+constexpr postgres::JoinedStatement kLabelOfOrder{"SELECT ", kLabelColumns,
+                                                  " FROM fraud.label WHERE order_id = $1"};
+constexpr postgres::JoinedStatement kDeleteLabel{
+    "DELETE FROM fraud.label WHERE order_id = $1 RETURNING ", kLabelColumns};
+constexpr postgres::JoinedStatement kLabelPage{
+    "SELECT ", kLabelColumns,
+    " FROM fraud.label WHERE $1 = '' OR order_id < $1 ORDER BY order_id DESC LIMIT $2"};
 constexpr postgres::Statement kLabelCounts{
     "SELECT count(*) FILTER (WHERE fraud) AS frauds, count(*) FILTER (WHERE NOT fraud) AS genuine"
     " FROM fraud.label"};

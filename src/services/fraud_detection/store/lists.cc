@@ -7,6 +7,8 @@ namespace bookstore::fraud_detection::store {
 namespace {
 
 constexpr std::array<std::string_view, 2> kListNames = {"block", "allow"};
+constexpr char kEntryColumns[] =
+    "id, list, subject, key, key_id, order_id, note, created_by, created_at_ms, expires_at_ms";
 
 constexpr postgres::Statement kEntryPreconditions{
     "SELECT count(*) AS others,"
@@ -19,18 +21,21 @@ struct EntryPreconditions {
 };
 BOOST_DESCRIBE_STRUCT(EntryPreconditions, (), (others, order_exists))
 
-constexpr postgres::Statement kStrongerBlock{
-    "SELECT * FROM fraud.list_entry WHERE subject = $1 AND key = $2"
+constexpr postgres::JoinedStatement kStrongerBlock{
+    "SELECT ", kEntryColumns,
+    " FROM fraud.list_entry WHERE subject = $1 AND key = $2"
     " AND list = 'block' AND expires_at_ms > $3"};
 constexpr postgres::Statement kDeleteEntryOfSubject{
     "DELETE FROM fraud.list_entry WHERE subject = $1 AND key = $2"};
-constexpr postgres::Statement kInsertEntry{
+constexpr postgres::JoinedStatement kInsertEntry{
     "INSERT INTO fraud.list_entry (list, subject, key, key_id, order_id, note, created_by,"
-    " created_at_ms, expires_at_ms) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) RETURNING *"};
-constexpr postgres::Statement kDeleteEntry{
-    "DELETE FROM fraud.list_entry WHERE id = $1 RETURNING *"};
-constexpr postgres::Statement kEntryPage{
-    "SELECT * FROM fraud.list_entry WHERE id < $1 AND expires_at_ms > $2"
+    " created_at_ms, expires_at_ms) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) RETURNING ",
+    kEntryColumns};
+constexpr postgres::JoinedStatement kDeleteEntry{
+    "DELETE FROM fraud.list_entry WHERE id = $1 RETURNING ", kEntryColumns};
+constexpr postgres::JoinedStatement kEntryPage{
+    "SELECT ", kEntryColumns,
+    " FROM fraud.list_entry WHERE id < $1 AND expires_at_ms > $2"
     " ORDER BY id DESC LIMIT $3"};
 
 StoredEntry entry_of(const postgres::Row& row) {

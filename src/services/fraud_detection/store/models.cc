@@ -11,10 +11,13 @@ BOOST_DESCRIBE_STRUCT(StoredModel, (),
 namespace {
 
 constexpr std::array<std::string_view, 3> kModelStates = {"shadow", "active", "retired"};
+constexpr char kModelColumns[] =
+    "version, document, state, created_by, created_at_ms, state_changed_at_ms";
 
-constexpr postgres::Statement kAllModels{
-    "SELECT * FROM fraud.model ORDER BY created_at_ms DESC, version"};
-constexpr postgres::Statement kModelOfVersion{"SELECT * FROM fraud.model WHERE version = $1"};
+constexpr postgres::JoinedStatement kAllModels{
+    "SELECT ", kModelColumns, " FROM fraud.model ORDER BY created_at_ms DESC, version"};
+constexpr postgres::JoinedStatement kModelOfVersion{"SELECT ", kModelColumns,
+                                                    " FROM fraud.model WHERE version = $1"};
 constexpr postgres::Statement kRetireModel{
     "UPDATE fraud.model SET state = 'retired', state_changed_at_ms = $2 WHERE state = $1"
     " RETURNING version"};

@@ -101,6 +101,15 @@ std::optional<std::vector<orders::Transition>> Projector::next_batch() {
 void Projector::write(const std::vector<orders::Transition>& batch) {
   BOOKSTORE_CRASH_BEFORE(kProjection);
   const auto report = write_(batch, base::Deadline::after(clock_, config_.timeout_ms));
+  // A damaged row delays only its own transition, which is repeated until the row is repaired.
+  if (absl::IsDataLoss(report.status()) && batch.size() > 1) {
+    for (const orders::Transition& transition : batch) write({transition});
+    return;
+  }
+  if (absl::IsDataLoss(report.status())) {
+    const std::lock_guard lock(mutex_);
+    return put_locked(batch.front(), clock_.steady_ms() + config_.retry_max_ms);
+  }
   if (!report.ok()) {
     telemetry::log(
         telemetry::Level::kWarning, "projection_failed",

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <deque>
 
@@ -117,6 +118,28 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   EXPECT_EQ(projector.counters().completed.value(), 1u);
   EXPECT_EQ(projector.counters().failed.value(), 0u);
   EXPECT_EQ(projector.counters().canceled.value(), 1u);
+}
+
+TEST(Projector, RepeatsOnlyTheTransitionOfADamagedRow) {
+  Rows rows;
+  base::SystemClock clock;
+  telemetry::Registry metrics;
+  std::atomic<bool> repaired = false;
+  const auto write = [&](const auto& batch,
+                         base::Deadline deadline) -> absl::StatusOr<orders::ProjectionReport> {
+    if (!repaired &&
+        std::ranges::count(batch, base::OrderId{"damaged"}, &orders::Transition::order_id) > 0)
+      return absl::DataLossError("damaged row");
+    return rows.write()(batch, deadline);
+  };
+  Projector projector({.retry_max_ms = 200}, write, clock, metrics);
+  projector.add(transition_to("damaged", State::kCompleted, 1));
+  projector.add(transition_to("other", State::kCompleted, 2));
+  projector.start(rows.on_durable());
+  ASSERT_TRUE(rows.wait_durable(1));
+  repaired = true;
+  ASSERT_TRUE(rows.wait_durable(2));
+  EXPECT_EQ(rows.durable(), (std::vector<std::string>{"other", "damaged"}));
 }
 
 TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {

@@ -20,7 +20,8 @@ constexpr postgres::Statement kOrder{
     " completed_transaction, review_until) "
     "VALUES ($1::text, $2::text, $3, 1, 1, now(), true, 'DE', 0, 0, sha256($1::text::bytea),"
     " sha256($1::text::bytea),"
-    " 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 940, '', '', now(),"
+    " 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 940, '',"
+    " '\\x0a1e'::bytea || $1::text::bytea, now(),"  // A Submit with only the order's id.
     " CASE WHEN $2::text = 'completed' THEN 0 END,"
     " CASE WHEN $2::text = 'in_review' THEN now() + interval '1 day' END)"};
 constexpr postgres::Statement kHold{

@@ -14,4 +14,8 @@ namespace bookstore::cli {
 absl::StatusOr<std::map<std::string, absl::Status>> find_damaged_orders(
     postgres::Pool& pool, const std::string& first_order_id);
 
+// Returns DataLoss if a new cluster could not execute an unfinished order from its rows. The
+// participants would reject every batch that contains it.
+absl::Status check_unfinished_orders(postgres::Pool& pool, base::Deadline deadline);
+
 }  // namespace bookstore::cli

@@ -44,6 +44,7 @@ Procedure::Procedure(postgres::Pool& pool, Config config)
       payment_({.peer = "payment", .addresses = {config_.payment}}, pool.clock(), random_) {}
 
 absl::StatusOr<Procedure::Assessment> Procedure::assess() {
+  BOOKSTORE_RETURN_IF_ERROR(check_unfinished_orders(pool_, after(kScanTimeoutMs)));
   // `force-new` must work at once, so it fails only for the rows that its plan needs.
   if (!config_.force_new) BOOKSTORE_RETURN_IF_ERROR(require_undamaged_orders(pool_));
   const auto settled = [](const Survey& survey) {

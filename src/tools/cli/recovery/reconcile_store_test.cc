@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cli/audit/damaged_orders.h"
 #include "cli/recovery/lost_orders.h"
 #include "tests/fakes/postgres/test_database.h"
 
@@ -196,6 +197,29 @@ TEST_F(ReconcileStore, PlanIsRejectedAfterLostOrderIsRepeated) {
   EXPECT_TRUE(absl::IsAborted(apply(plan)));
   EXPECT_EQ(apply(make_plan(read())), absl::OkStatus());
   EXPECT_EQ(states("orders.orders"), "A rejected superseded");
+}
+
+TEST_F(ReconcileStore, UnfinishedOrderWithoutLinesOrTokenIsDamaged) {
+  add_order('A', "accepted", 'a');
+  const auto check = [&] { return check_unfinished_orders(pool(), deadline()).ToString(); };
+  EXPECT_EQ(check(), "OK");
+  sql("DELETE FROM orders.order_line");
+  EXPECT_THAT(check(), ::testing::HasSubstr(id('A') + ": order_line"));
+  sql("UPDATE orders.orders SET card_token = NULL");
+  EXPECT_THAT(check(), ::testing::HasSubstr(id('A') + ": card_token"));
+}
+
+TEST_F(ReconcileStore, ScanFindsEmptySubmitAndDamagedParticipants) {
+  for (const char name : {'A', 'B', 'C', 'D'}) add_order(name, "accepted", name);
+  for (const char name : {'B', 'C', 'D'}) add_participants(name, "prepared");
+  const auto of = [&](char name) { return " WHERE order_id = '" + id(name) + "'"; };
+  sql("UPDATE orders.orders SET state = 'submitting', submit_bytes = '', accept_before = now()" +
+      of('A'));
+  sql("UPDATE inventory.participant SET clock = '\\xff'" + of('B'));
+  sql("UPDATE payment.participant SET clock = '\\xff'" + of('C'));
+  using ::testing::Key;
+  EXPECT_THAT(find_damaged_orders(pool(), "").value(),
+              ::testing::ElementsAre(Key(id('A')), Key(id('B')), Key(id('C'))));
 }
 
 TEST_F(ReconcileStore, PlanIsRejectedWithoutFence) {

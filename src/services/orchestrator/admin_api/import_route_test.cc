@@ -22,8 +22,9 @@ class ImportRoute : public ApiTest {
                 {{"Authorization", operator_bearer()}, {"Content-Type", "text/csv"}}, csv);
   }
   static int64_t price_of_dune() {
-    return sql("SELECT price_minor FROM catalogue.book WHERE book_id = 'dune'")[0].int64(
-        "price_minor");
+    return sql("SELECT price_minor FROM catalogue.book WHERE book_id = 'dune'")
+        .row_or_die(0)
+        .int64("price_minor");
   }
 };
 

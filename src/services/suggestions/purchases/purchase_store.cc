@@ -24,7 +24,8 @@ constexpr Statement kCursor{"SELECT transaction, order_id FROM suggestions.purch
 // can then appear before it, so the cursor may pass it.
 constexpr Statement kNext{
     "SELECT order_id, completed_transaction, coalesce(customer_id, '') AS customer_id, "
-    " encode(customer_key, 'hex') AS customer_key, book_ids, ordered_at, "
+    " encode(customer_key, 'hex') AS customer_key, book_ids, "
+    " extract(epoch FROM ordered_at)::float8 / 604800 AS week, "
     " completed_transaction < pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS settled "
     "FROM orders.published_purchases WHERE (completed_transaction, order_id) > ($1, $2) "
     "ORDER BY completed_transaction, order_id LIMIT $3"};
@@ -195,8 +196,7 @@ absl::StatusOr<PurchaseStore::OrderBatch> PurchaseStore::read_next(size_t limit,
     next.held_back |= !row.boolean("settled");
     if (next.held_back) return;
     next.purchases.push_back({row.text("order_id"), row.text("customer_id"),
-                              row.text("customer_key"), row.texts("book_ids"),
-                              week_of(row.int64("ordered_at"))});
+                              row.text("customer_key"), row.texts("book_ids"), row.real("week")});
     if (!row.status().ok()) next.purchases.back().book_ids.clear();
     next.to_transaction = row.int64("completed_transaction");
     next.to_order = row.text("order_id");

@@ -144,8 +144,7 @@ class VectorSearchTest : public testing::Test {
     EXPECT_TRUE(rows.ok()) << rows.status() << explain;
     std::string text;
     if (rows.ok())
-      for (const postgres::Row& row : rows->rows_or_die())
-        text += row.text("\"QUERY PLAN\"") + "\n";
+      for (const postgres::Row& row : rows->rows_or_die()) text += row.text("QUERY PLAN") + "\n";
     return text;
   }
 

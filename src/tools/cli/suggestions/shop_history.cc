@@ -9,7 +9,6 @@
 #include "base/status.h"
 #include "postgres/decode.h"
 #include "suggestions/ranking/co_purchase.h"
-#include "suggestions/ranking/demand.h"
 #include "suggestions/vectors/store.h"
 
 namespace bookstore::cli {
@@ -26,7 +25,8 @@ constexpr postgres::Statement kShopHistoryBooks{
     "WHERE b.book_id > $2 ORDER BY b.book_id LIMIT $3"};
 constexpr postgres::Statement kShopHistoryOrders{
     "SELECT order_id, completed_transaction, coalesce(customer_id, '') AS customer_id, "
-    " encode(customer_key, 'hex') AS customer_key, book_ids, ordered_at "
+    " encode(customer_key, 'hex') AS customer_key, book_ids, "
+    " extract(epoch FROM ordered_at)::float8 / 604800 AS week "
     "FROM orders.published_purchases WHERE (completed_transaction, order_id) > ($1, $2) "
     "ORDER BY completed_transaction, order_id LIMIT $3"};
 
@@ -77,8 +77,7 @@ absl::Status read_shop_orders(postgres::Pool& pool, suggestions::HistoryBuilder&
       after_order = row.text("order_id");
       const std::string buyer = suggestions::buyer_of(
           {after_order, row.text("customer_id"), row.text("customer_key"), {}}, aliases);
-      builder.add_order(buyer, suggestions::week_of(row.int64("ordered_at")),
-                        row.texts("book_ids"));
+      builder.add_order(buyer, row.real("week"), row.texts("book_ids"));
     }));
     if (rows.rows() < kShopHistoryPageRows) return absl::OkStatus();
   }

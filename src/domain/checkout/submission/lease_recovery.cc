@@ -1,5 +1,7 @@
 #include "checkout/submission/lease_recovery.h"
 
+#include <algorithm>
+
 #include "base/status.h"
 #include "checkout/submission/review.h"
 #include "checkout/submission/submit.h"
@@ -14,6 +16,7 @@ namespace {
 constexpr size_t kTakeoverThreads = 32;
 // After a Submit succeeds, so that one statement takes over several orders.
 constexpr base::DurationMs kTakeoverLingerMs = 10;
+constexpr base::DurationMs kFirstTakeoverMaxMs = 1'000;
 constexpr int kIntervalsPerSweep = 30;
 constexpr size_t kOverdueReviewsMax = 32;
 constexpr size_t kSweepMax = 1'000;
@@ -38,7 +41,8 @@ postgres::OutageLog& sweep_outages() {
 
 LeaseRecovery::LeaseRecovery(Context& context)
     : context_(context), leases_({{"takeover", kTakeoverThreads}}) {
-  leases_.start({.initial_delay_ms = context_.config.recovery_interval_ms}, [this] {
+  const auto delay_ms = std::min(context_.config.recovery_interval_ms, kFirstTakeoverMaxMs);
+  leases_.start({.initial_delay_ms = delay_ms}, [this] {
     if (leases_.free_threads() > 0) take_over_expired();
     if (context_.services.clock.steady_ms() >= sweep_at_ms_) sweep();
     return context_.config.recovery_interval_ms;

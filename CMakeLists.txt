@@ -15,16 +15,16 @@ foreach(folder IN ITEMS
     # layer 1
     lib/json lib/causality lib/resilience lib/raft lib/crypto lib/telemetry lib/terminal lib/learning
     lib/markup lib/spreadsheet
-    domain/contracts
+    common/contracts
     # layer 2
     lib/embedding lib/rpc lib/http lib/otlp lib/postgres
     # layer 3
-    domain/shop domain/catalogue domain/orders domain/cluster_record domain/executor_client domain/operators domain/participant lib/process
-    domain/configuration
+    shop/ordering/shop shop/catalogue/catalogue shop/ordering/orders shop/ordering/cluster_record shop/ordering/executor_client common/operators common/participant lib/process
+    common/configuration
     # layer 4
-    services/transaction_verification domain/shop/settings services/fraud_detection services/suggestions
-    services/inventory services/payment services/payment/stripe domain/checkout services/order_executor tools/platform
-    domain/covers domain/fulfilment domain/documents domain/outbox
+    services/transaction_verification shop/ordering/shop/settings services/fraud_detection services/suggestions
+    services/inventory services/payment services/payment/stripe shop/ordering/checkout services/order_executor tools/platform
+    shop/catalogue/covers shop/fulfilment/fulfilment shop/fulfilment/documents shop/fulfilment/outbox
     # layer 5
     services/orchestrator tools/cli)
   add_subdirectory(src/${folder})

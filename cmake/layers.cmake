@@ -10,7 +10,7 @@ include("${CMAKE_CURRENT_LIST_DIR}/build_time.cmake")
 define_property(GLOBAL PROPERTY bookstore_libraries)
 
 # Each group of src/ is an include root: src/lib/raft/node.h is included as "raft/node.h".
-set(BOOKSTORE_SOURCE_GROUPS lib domain services tools)
+set(BOOKSTORE_SOURCE_GROUPS lib common shop/catalogue shop/ordering shop/fulfilment services tools)
 list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${CMAKE_SOURCE_DIR}/src/"
      OUTPUT_VARIABLE BOOKSTORE_INCLUDE_ROOTS)
 

@@ -1,4 +1,4 @@
--- Books, their search index and their covers. Owner: src/domain/catalogue.
+-- Books, their search index and their covers. Owner: src/shop/catalogue/catalogue.
 --
 -- A transaction that changes a book sends NOTIFY catalogue_changed with the highest revision.
 CREATE EXTENSION IF NOT EXISTS unaccent;

@@ -1,4 +1,4 @@
--- Orders, idempotency keys, vouchers, fulfilment and the outbox. Owner: src/domain/orders, unless a
+-- Orders, idempotency keys, vouchers, fulfilment and the outbox. Owner: src/shop/ordering/orders, unless a
 -- section names another. Rule numbers refer to docs/protocol.md.
 --
 -- A transaction that changes what a client sees of an order sends NOTIFY order_changed with its id.
@@ -309,7 +309,7 @@ CREATE TABLE orders.retention_clock (
   gap_at     timestamptz            -- trusted_at as of the last implausible time; NULL if none
 );
 
--- Vouchers (docs/adr/0089). Owner: src/domain/shop/vouchers.
+-- Vouchers (docs/adr/0089). Owner: src/shop/ordering/shop/vouchers.
 
 CREATE TABLE orders.voucher (
   voucher_id              bigint  GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
@@ -339,7 +339,7 @@ CREATE VIEW orders.voucher_use AS
 CREATE INDEX orders_using_voucher ON orders.orders (voucher_code)
   WHERE voucher_code IS NOT NULL AND state NOT IN ('rejected', 'failed', 'canceled');
 
--- Shipments, refunds, disputes and withdrawals (section B). Owner: src/domain/fulfilment. All of an
+-- Shipments, refunds, disputes and withdrawals (section B). Owner: src/shop/fulfilment/fulfilment. All of an
 -- order's rows change under the lock of its row in orders.orders.
 
 CREATE TABLE orders.shipment (
@@ -450,7 +450,7 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- The transactional outbox: the change feed, e-mail and webhooks (docs/adr/0093).
--- Owner: src/domain/outbox. These tables hold no personal data. They have no foreign keys, because
+-- Owner: src/shop/fulfilment/outbox. These tables hold no personal data. They have no foreign keys, because
 -- a check would lock the order's row and an acknowledged order is never deleted.
 
 CREATE TABLE orders.change (

@@ -1,5 +1,5 @@
 -- The database's record of the order executor's Raft cluster (docs/adr/0058).
--- Owner: src/domain/cluster_record. cluster_record.h describes the columns.
+-- Owner: src/shop/ordering/cluster_record. cluster_record.h describes the columns.
 CREATE SCHEMA executor;
 
 CREATE TABLE executor.cluster (

@@ -12,7 +12,7 @@ class ChannelArguments;
 }  // namespace grpc
 
 // Role checks based on mutual TLS certificates. A role is the kind of process that a certificate
-// identifies, such as "fraud" (src/domain/contracts/callers.h). Internal to rpc.
+// identifies, such as "fraud" (src/common/contracts/callers.h). Internal to rpc.
 namespace bookstore::rpc {
 
 // Returns PermissionDenied `wrong_role` unless the caller's certificate names one of `roles`.

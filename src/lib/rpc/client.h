@@ -51,7 +51,7 @@ class Client {
     std::vector<std::string> addresses;
     base::DurationMs reconnect_max_ms = 1'000;  // Maximum reconnect backoff.
     // With mutual TLS, the kind of process that the server's certificate must name
-    // (src/domain/contracts/callers.h). Also the target's name in the failure policy. Defaults to
+    // (src/common/contracts/callers.h). Also the target's name in the failure policy. Defaults to
     // `peer`.
     std::string role = {};
     std::shared_ptr<const Transport> transport = Transport::of_process();
@@ -87,7 +87,7 @@ class Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Starts an asynchronous call of `method`, a constant from src/domain/contracts/methods.h. `done`
+  // Starts an asynchronous call of `method`, a constant from src/common/contracts/methods.h. `done`
   // runs exactly once, on a gRPC thread, and must not block.
   template <class M>
   CallHandle call(const M& method, const typename M::Request& request, CallOptions options,

@@ -12,7 +12,7 @@
 namespace bookstore::orchestrator {
 
 // Returns the error types (code, HTTP status and title) that the orchestrator's routes define.
-// Those of a checkout are in src/domain/checkout/api/problems.h.
+// Those of a checkout are in src/shop/ordering/checkout/api/problems.h.
 std::span<const checkout::ProblemKind> route_problems();
 
 // Returns the problem details response (RFC 9457) for `code`, including the request's trace id.

@@ -284,7 +284,7 @@ class ImportBatch {
     });
   }
 
-  // Queues cover URLs for the background fetcher (src/domain/covers).
+  // Queues cover URLs for the background fetcher (src/shop/catalogue/covers).
   absl::Status queue_covers() {
     std::vector<std::string> ids, urls;
     for (const auto& [id, row] : accepted_) {

@@ -21,6 +21,12 @@ constexpr postgres::Statement kReadEntries{
     "AND $4::text IN ('', result) AND at >= to_timestamp($5::bigint / 1000.0) AND id < $6 "
     "ORDER BY id DESC LIMIT $7"};
 
+AuditEntry marked_entry(const postgres::Row& row) {
+  auto entry = postgres::as<AuditEntry>(row);
+  entry.damage = base::str(row.status().message());
+  return entry;
+}
+
 }  // namespace
 
 absl::Status append_audit_entries(postgres::Pool& pool, std::span<const AuditEntry> entries,
@@ -46,7 +52,7 @@ absl::StatusOr<AuditPage> read_audit_log(postgres::Pool& pool, const AuditFilter
                                          filter.before_id.value_or(INT64_MAX), filter.limit + 1},
                                         deadline));
   AuditPage page;
-  BOOKSTORE_ASSIGN_OR_RETURN(page.entries, postgres::all<AuditEntry>(rows));
+  BOOKSTORE_ASSIGN_OR_RETURN(page.entries, postgres::all_marked(rows, marked_entry));
   if (std::ssize(page.entries) > filter.limit) {
     page.entries.pop_back();
     page.next_before_id = page.entries.back().id;
@@ -57,13 +63,15 @@ absl::StatusOr<AuditPage> read_audit_log(postgres::Pool& pool, const AuditFilter
 json::Object to_json(const AuditPage& page) {
   json::Array items;
   for (const AuditEntry& entry : page.entries) {
-    items.push_back(json::Object{{"id", entry.id},
-                                 {"at", base::format_rfc3339(entry.at_ms)},
-                                 {"actor", entry.actor},
-                                 {"client_address", entry.client_address},
-                                 {"action", entry.action},
-                                 {"target", entry.target},
-                                 {"result", entry.result}});
+    items.push_back(
+        json::Object{{"id", entry.id},
+                     {"at", base::format_rfc3339(entry.at_ms)},
+                     {"actor", entry.actor},
+                     {"client_address", entry.client_address},
+                     {"action", entry.action},
+                     {"target", entry.target},
+                     {"result", entry.result},
+                     {"damage", entry.damage.empty() ? json::Value() : json::Value(entry.damage)}});
   }
   json::Object object{{"items", std::move(items)}, {"next_cursor", nullptr}};
   if (page.next_before_id) object["next_cursor"] = std::to_string(*page.next_before_id);

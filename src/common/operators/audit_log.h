@@ -24,6 +24,8 @@ struct AuditEntry {
   std::string action;          // "noun.verb", such as "order.abort".
   std::string target;          // May be empty.
   std::string result;          // "ok", "denied", "failed" or "unknown".
+  // Empty unless the stored row is damaged. Names the first unreadable column, which reads as zero.
+  std::string damage;
 };
 
 // Selects entries. An empty or unset field matches all.

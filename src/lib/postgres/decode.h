@@ -133,6 +133,16 @@ std::vector<T> undamaged(const Result& rows, T (*convert)(const Row&) = as<T>) {
   return values;
 }
 
+// Returns all rows, including damaged ones, for a list that marks those. After it has read the
+// columns, `convert` must record Row::status() in its result.
+template <class T>
+absl::StatusOr<std::vector<T>> all_marked(const Rows& rows, T (*convert)(const Row&)) {
+  BOOKSTORE_RETURN_IF_ERROR(rows.status);
+  std::vector<T> values;
+  read_each(rows, [&](const Row& row) { values.push_back(convert(row)); }).IgnoreError();
+  return values;
+}
+
 // Returns a map from the first column to a described struct, or to the second column.
 template <class T>
 absl::StatusOr<std::map<std::string, T>> by_key(const Rows& rows) {

@@ -284,6 +284,56 @@ TEST_F(FraudAdminTest, PagesReturnEveryLabelAndEntryOnce) {
   EXPECT_EQ(call(fraud::kListEntries, entries).value().entries_size(), 1);
 }
 
+TEST_F(FraudAdminTest, DamagedEntryIsMarkedMatchesNothingAndCanBeRemoved) {
+  for (const char* buyer : {"intact", "damaged"}) {
+    const auto block = entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, scored_order(buyer));
+    ASSERT_TRUE(call(fraud::kPutListEntry, block).ok());
+  }
+  sql("ALTER TABLE fraud.list_entry ALTER note DROP NOT NULL;"
+      " UPDATE fraud.list_entry SET note = NULL WHERE id = (SELECT max(id) FROM fraud.list_entry)");
+  instance_.emplace(pool());
+  EXPECT_TRUE(assessment(scored_order("intact")).assessment().active().by_list());
+  EXPECT_FALSE(assessment(scored_order("damaged")).assessment().active().by_list());
+
+  fraud::ListEntriesRequest request;
+  request.set_limit(1);
+  const auto first = call(fraud::kListEntries, request).value();
+  ASSERT_EQ(first.entries_size(), 1);
+  EXPECT_THAT(first.entries(0).damage(), HasSubstr("note"));
+  request.set_cursor(first.next_cursor());
+  const auto second = call(fraud::kListEntries, request).value();
+  ASSERT_EQ(second.entries_size(), 1);
+  EXPECT_EQ(second.entries(0).damage(), "");
+
+  fraud::RemoveListEntryRequest removal;
+  removal.set_id(first.entries(0).id());
+  EXPECT_TRUE(call(fraud::kRemoveListEntry, removal).ok());
+  EXPECT_EQ(rows_of("fraud.list_entry"), 1);
+  sql("ALTER TABLE fraud.list_entry ALTER note SET NOT NULL");
+}
+
+TEST_F(FraudAdminTest, DamagedLabelIsMarkedAndCanBeWithdrawn) {
+  ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({new_order(), new_order()})).ok());
+  sql("ALTER TABLE fraud.label ALTER recorded_by DROP NOT NULL; UPDATE fraud.label"
+      " SET recorded_by = NULL WHERE order_id = (SELECT max(order_id) FROM fraud.label)");
+  fraud::ListLabelsRequest request;
+  request.set_limit(1);
+  const auto first = call(fraud::kListLabels, request).value();
+  ASSERT_EQ(first.labels_size(), 1);
+  EXPECT_THAT(first.labels(0).damage(), HasSubstr("recorded_by"));
+  request.set_cursor(first.next_cursor());
+  const auto second = call(fraud::kListLabels, request).value();
+  ASSERT_EQ(second.labels_size(), 1);
+  EXPECT_EQ(second.labels(0).damage(), "");
+
+  fraud::WithdrawLabelRequest withdrawal;
+  withdrawal.set_order_id(first.labels(0).order_id());
+  EXPECT_THAT(assessment(withdrawal.order_id()).label().damage(), HasSubstr("recorded_by"));
+  EXPECT_TRUE(call(fraud::kWithdrawLabel, withdrawal).ok());
+  EXPECT_EQ(rows_of("fraud.label"), 1);
+  sql("ALTER TABLE fraud.label ALTER recorded_by SET NOT NULL");
+}
+
 TEST_F(FraudAdminTest, BlockRejectsUntilItIsRemovedAndCanOnlyBeExtended) {
   auto request = entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, scored_order());
   ASSERT_TRUE(call(fraud::kPutListEntry, request).ok());

@@ -85,8 +85,8 @@ absl::Status StoredState::reload_if_changed(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto frauds,
                              store::read_confirmed_frauds(pool_, kFraudsMax, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto entries,
-      store::read_list_entries(pool_, INT64_MAX, store::kListEntriesMax, deadline));
+      auto entries, store::read_list_entries(pool_, INT64_MAX, store::kListEntriesMax, deadline));
+  std::erase_if(entries, [](const auto& stored) { return !stored.entry.damage().empty(); });
   BOOKSTORE_ASSIGN_OR_RETURN(const auto models, store::read_models(pool_, deadline));
   auto next = std::make_shared<Snapshot>();
   for (const ConfirmedFraud& confirmed : frauds) next->evidence.add(confirmed);

@@ -78,7 +78,15 @@ Label label_of(const postgres::Row& row) {
   label.set_known_at_ms(row.int64("known_at_ms"));
   label.set_recorded_by(row.text("recorded_by"));
   label.set_recorded_at_ms(row.int64("recorded_at_ms"));
+  if (label.source() == 0) row.reject("source", "has an invalid value");
+  label.set_damage(base::str(row.status().message()));
   return label;
+}
+
+// A damaged label is returned too, so that an operator can see and withdraw it.
+absl::StatusOr<std::optional<Label>> first_label(const postgres::Rows& rows) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto labels, postgres::all_marked(rows, label_of));
+  return labels.empty() ? std::nullopt : std::optional(labels.front());
 }
 
 struct LabelProblem {
@@ -195,7 +203,7 @@ absl::StatusOr<PutLabelsReply> put_labels(postgres::Pool& pool, std::span<const 
 
 absl::StatusOr<std::optional<Label>> read_label(postgres::Pool& pool, const std::string& order_id,
                                                 base::Deadline deadline) {
-  return postgres::maybe_one(pool.query(kLabelOfOrder, {order_id}, deadline), label_of);
+  return first_label(pool.query(kLabelOfOrder, {order_id}, deadline));
 }
 
 absl::StatusOr<std::optional<Label>> withdraw_label(postgres::Pool& pool,
@@ -203,7 +211,7 @@ absl::StatusOr<std::optional<Label>> withdraw_label(postgres::Pool& pool,
                                                     base::Deadline deadline) {
   std::optional<Label> label;
   BOOKSTORE_RETURN_IF_ERROR(change(pool, deadline, [&](postgres::Transaction& transaction) {
-    const auto deleted = postgres::maybe_one(transaction.query(kDeleteLabel, {order_id}), label_of);
+    const auto deleted = first_label(transaction.query(kDeleteLabel, {order_id}));
     label = deleted.value_or(std::nullopt);
     return deleted.status();
   }));
@@ -216,7 +224,7 @@ absl::StatusOr<contracts::fraud::ListLabelsReply> list_labels(postgres::Pool& po
                                                               base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto labels,
-      postgres::all(pool.query(kLabelPage, {cursor, limit + 1}, deadline), label_of));
+      postgres::all_marked(pool.query(kLabelPage, {cursor, limit + 1}, deadline), label_of));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto counts, pool.query(kLabelCounts, {}, deadline));
   contracts::fraud::ListLabelsReply reply;
   for (size_t i = 0; i < std::min(limit, labels.size()); ++i) *reply.add_labels() = labels[i];

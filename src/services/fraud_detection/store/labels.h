@@ -38,7 +38,7 @@ absl::StatusOr<std::optional<contracts::fraud::Label>> withdraw_label(postgres::
                                                                       base::Deadline deadline);
 
 // Returns up to `limit` labels of the orders before the order id `cursor`, or of the newest orders
-// if that is empty.
+// if that is empty. Here and above, a damaged label is returned with its `damage`.
 absl::StatusOr<contracts::fraud::ListLabelsReply> list_labels(postgres::Pool& pool,
                                                               const std::string& cursor,
                                                               size_t limit,

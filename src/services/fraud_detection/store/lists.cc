@@ -52,6 +52,7 @@ StoredEntry entry_of(const postgres::Row& row) {
   entry.set_created_by(row.text("created_by"));
   entry.set_created_at_ms(row.int64("created_at_ms"));
   entry.set_expires_at_ms(row.int64("expires_at_ms"));
+  entry.set_damage(base::str(row.status().message()));
   return stored;
 }
 
@@ -101,8 +102,8 @@ absl::StatusOr<std::optional<StoredEntry>> remove_list_entry(postgres::Pool& poo
                                                              base::Deadline deadline) {
   std::optional<StoredEntry> removed;
   BOOKSTORE_RETURN_IF_ERROR(change(pool, deadline, [&](postgres::Transaction& transaction) {
-    const auto deleted = postgres::maybe_one(transaction.query(kDeleteEntry, {id}), entry_of);
-    removed = deleted.value_or(std::nullopt);
+    const auto deleted = postgres::all_marked(transaction.query(kDeleteEntry, {id}), entry_of);
+    removed = deleted.ok() && !deleted->empty() ? std::optional(deleted->front()) : std::nullopt;
     return deleted.status();
   }));
   return removed;
@@ -110,10 +111,8 @@ absl::StatusOr<std::optional<StoredEntry>> remove_list_entry(postgres::Pool& poo
 
 absl::StatusOr<std::vector<StoredEntry>> read_list_entries(postgres::Pool& pool, int64_t before_id,
                                                            size_t limit, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows,
-      pool.query(kEntryPage, {before_id, pool.clock().wall_ms(), limit}, deadline));
-  return postgres::undamaged(rows, entry_of);
+  return postgres::all_marked(
+      pool.query(kEntryPage, {before_id, pool.clock().wall_ms(), limit}, deadline), entry_of);
 }
 
 }  // namespace bookstore::fraud_detection::store

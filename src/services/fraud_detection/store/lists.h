@@ -28,11 +28,12 @@ absl::StatusOr<std::optional<StoredEntry>> put_list_entry(postgres::Pool& pool,
                                                           const StoredEntry& added,
                                                           base::Deadline deadline);
 
-// Deletes an entry and returns it, or nullopt if there is none.
+// Deletes an entry, even a damaged one, and returns it, or nullopt if there is none.
 absl::StatusOr<std::optional<StoredEntry>> remove_list_entry(postgres::Pool& pool, int64_t id,
                                                              base::Deadline deadline);
 
-// Returns up to `limit` unexpired entries with an id below `before_id`, newest first.
+// Returns up to `limit` unexpired entries with an id below `before_id`, newest first. Damaged
+// entries are included and marked.
 absl::StatusOr<std::vector<StoredEntry>> read_list_entries(postgres::Pool& pool, int64_t before_id,
                                                            size_t limit, base::Deadline deadline);
 

@@ -34,6 +34,19 @@ TEST_F(AuditLogRouteTest, PagesListActionsNewestFirstWithEncodedTargets) {
   EXPECT_EQ(older.at("result"), "ok");
 }
 
+TEST_F(AuditLogRouteTest, DamagedEntryIsMarkedAndOlderEntriesFollow) {
+  sql("INSERT INTO operators.audit_entry (at, actor, action, target, result) VALUES"
+      " (now(), 'user:ada', 'a.b', 'intact', 'ok'), ('infinity', 'user:ada', 'a.b', 'damaged', "
+      "'ok')");
+  const json::Value first = audit_page("?limit=1");
+  EXPECT_EQ(first.at("items").at(0).at("target"), "damaged");
+  EXPECT_TRUE(first.at("items").at(0).at("damage").is_string());
+  const json::Value older =
+      audit_page("?cursor=" + std::string(first.at("next_cursor").as_string())).at("items").at(0);
+  EXPECT_EQ(older.at("target"), "intact");
+  EXPECT_TRUE(older.at("damage").is_null());
+}
+
 TEST_F(AuditLogRouteTest, CardNumberInPathIsMasked) {
   send("DELETE", "/admin/v1/books/4539%201488%200343%206467", bearer_);
   operators::Access& access = *platform_->backends.context.operator_access;

@@ -62,19 +62,22 @@ json::Object label_json(const contracts::fraud::Label& label) {
           {"source", enum_name(kLabelSourceNames, label.source())},
           {"known_at", base::format_rfc3339(label.known_at_ms())},
           {"recorded_by", label.recorded_by()},
-          {"recorded_at", base::format_rfc3339(label.recorded_at_ms())}};
+          {"recorded_at", base::format_rfc3339(label.recorded_at_ms())},
+          {"damage", label.damage().empty() ? json::Value() : json::Value(label.damage())}};
 }
 
 json::Object list_entry_json(const contracts::fraud::ListEntry& entry) {
-  json::Object object{{"id", entry.id()},
-                      {"list", enum_name(kListNames, entry.list())},
-                      {"subject", enum_name(kSubjectNames, entry.subject())},
-                      {"order_id", nullptr},
-                      {"note", entry.note()},
-                      {"created_by", entry.created_by()},
-                      {"created_at", base::format_rfc3339(entry.created_at_ms())},
-                      {"expires_at", base::format_rfc3339(entry.expires_at_ms())},
-                      {"key_replaced", entry.key_replaced()}};
+  json::Object object{
+      {"id", entry.id()},
+      {"list", enum_name(kListNames, entry.list())},
+      {"subject", enum_name(kSubjectNames, entry.subject())},
+      {"order_id", nullptr},
+      {"note", entry.note()},
+      {"created_by", entry.created_by()},
+      {"created_at", base::format_rfc3339(entry.created_at_ms())},
+      {"expires_at", base::format_rfc3339(entry.expires_at_ms())},
+      {"key_replaced", entry.key_replaced()},
+      {"damage", entry.damage().empty() ? json::Value() : json::Value(entry.damage())}};
   if (!entry.order_id().empty()) object["order_id"] = entry.order_id();
   return object;
 }

@@ -216,7 +216,7 @@ struct ProjectionReport {
 // write that fails with UNAVAILABLE or DEADLINE_EXCEEDED may still have committed.
 //
 // A method returns DATA_LOSS if its order's row is damaged. One that selects orders for a worker
-// leaves such an order out.
+// leaves such an order out, except for overdue_reviews().
 class Store {
  public:
   // Maximum number of transitions per call of project().
@@ -268,6 +268,7 @@ class Store {
   absl::StatusOr<OrderForReview> read_review(const base::OrderId& order_id,
                                              base::Deadline deadline);
   // Returns up to `limit` orders that have been in review for over four days, most overdue first.
+  // Damaged orders are included, because declining needs only the id, revision and clock.
   absl::StatusOr<std::vector<OrderForReview>> overdue_reviews(size_t limit,
                                                               base::Deadline deadline);
   // Stores the decision. Returns the order's attempt number, or nullopt if the compare-and-set

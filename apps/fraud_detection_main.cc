@@ -2,9 +2,9 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "configuration/option_table.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "fraud_detection/admin/admin_service.h"
 #include "fraud_detection/options.h"
 #include "fraud_detection/service.h"

@@ -2,7 +2,7 @@
 // before payment.
 #include <string>
 
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "configuration/option_table.h"
 #include "process/checker_options.h"
 #include "process/process.h"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes src/services/transaction_verification/address_tables.inc and address_examples.inc.
+"""Writes src/common/validation/address_tables.inc and address_examples.inc.
 
 Source: the address metadata that Google publishes for libaddressinput (Apache-2.0), as shipped in
 the PyPI package google-i18n-address 3.1.1 (data only; BSD-3-Clause):

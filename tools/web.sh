@@ -6,7 +6,7 @@
 build_web() {
   local pages=$ROOT/build/web work=$ROOT/build/web-work
   needs_rebuild "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/services/transaction_verification/*.inc \
-    "$ROOT/src/lib/base/currency.cc" || return 0
+    "$ROOT/src/common/money/currency.cc" || return 0
   log "building the web pages"
   rm -rf -- "$pages.part" "$work/tables"
   mkdir -p -- "$work/tables"

@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "bench/load/load_generator.h"
 #include "cli/demo/shop_client.h"

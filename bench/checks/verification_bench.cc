@@ -19,9 +19,9 @@
 #include "json/json.h"
 #include "rpc/client.h"
 #include "terminal/console.h"
-#include "transaction_verification/address.h"
-#include "transaction_verification/card.h"
-#include "transaction_verification/customer.h"
+#include "validation/address.h"
+#include "validation/card.h"
+#include "validation/customer.h"
 
 namespace bookstore::bench {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "telemetry/log.h"

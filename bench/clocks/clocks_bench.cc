@@ -13,9 +13,9 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/random.h"
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "json/json.h"
 #include "rpc/order_metadata.h"
 

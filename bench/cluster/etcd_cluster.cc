@@ -3,7 +3,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "bench/cluster/cluster.h"
 #include "bench/cluster/connections.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "contracts/methods.h"
 
 namespace bookstore::bench {

@@ -12,7 +12,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "bench/load/load_connection.h"
 #include "cli/demo/shop_client.h"

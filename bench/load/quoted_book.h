@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "cli/demo/shop_client.h"
 
 namespace bookstore::bench {

@@ -2,7 +2,7 @@
 // threads, and rejecting a call at an open breaker.
 #include <benchmark/benchmark.h>
 
-#include "resilience/guard.h"
+#include "failure_policy/guard.h"
 
 namespace bookstore::resilience {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/text/byte_order_mark.h"
 #include "base/text/utf8.h"
 #include "learning/list_metrics.h"

@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/random.h"
 #include "cli/audit/audit.h"
 #include "cli/demo/shop_client.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 
 namespace bookstore::crash_points {
 namespace {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 
 // The cases of the crash-points suite: every crash point, combined with every order scenario that
 // reaches it.

@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "after_payment.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "checkout_client.h"
 #include "cli/audit/audit.h"
 #include "crash_platform.h"

@@ -8,10 +8,10 @@
 #include <string_view>
 
 #include "expect.h"
-#include "transaction_verification/address.h"
-#include "transaction_verification/country.h"
-#include "transaction_verification/customer.h"
-#include "transaction_verification/postal_code.h"
+#include "validation/address.h"
+#include "validation/country.h"
+#include "validation/customer.h"
+#include "validation/postal_code.h"
 
 using namespace bookstore::transaction_verification;
 

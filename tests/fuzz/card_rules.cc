@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "expect.h"
-#include "transaction_verification/card.h"
-#include "transaction_verification/card_brand.h"
+#include "validation/card.h"
+#include "validation/card_brand.h"
 
 namespace {
 

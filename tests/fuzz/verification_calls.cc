@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "expect.h"
 #include "message_builder.h"
 #include "rpc/client.h"

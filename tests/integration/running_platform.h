@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/file.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "cli/audit/causality_check.h"
 #include "cli/demo/shop_client.h"
 #include "json/json.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "causality/order_lifecycle.h"
+#include "checkers/order_lifecycle.h"
 
 // Model of the cleanup protocol (docs/adr/0023) for one order. It has up to two validation
 // attempts, checkers that crash, up to two orchestrators that run the cleanup, and a network that

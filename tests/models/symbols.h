@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "tests/models/interner.h"
 #include "tests/models/scope.h"
 

@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-#include "resilience/traffic_class.h"
+#include "failure_policy/traffic_class.h"
 
 namespace bookstore::contracts {
 

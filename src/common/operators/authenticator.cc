@@ -9,7 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "base/bytes.h"
 #include "crypto/hash.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 
 namespace bookstore::operators {
 namespace {

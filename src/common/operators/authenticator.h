@@ -9,7 +9,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
-#include "crypto/key_ring.h"
+#include "keys/key_ring.h"
 #include "operators/token.h"
 
 namespace bookstore::operators {

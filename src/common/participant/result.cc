@@ -4,7 +4,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 
 namespace bookstore::participant {
 namespace {

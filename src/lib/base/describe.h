@@ -5,7 +5,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "base/money.h"
+#include "money/money.h"
 
 // Iteration over the fields of a struct, for code that converts records to or from another format.
 // List the fields once, in the struct's own namespace:

@@ -9,7 +9,7 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "crypto/hash.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "crypto/secret.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"

@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "base/concurrency/worker_pool.h"
-#include "resilience/failure_policy.h"
+#include "failure_policy/failure_policy.h"
 
 namespace bookstore::resilience {
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "base/currency.h"
+#include "money/currency.h"
 #include "fraud_detection/tables/country_tables.h"
 #include "fraud_detection/tables/email_domain.h"
 #include "tests/fakes/fraud_detection/test_orders.h"

@@ -1,7 +1,7 @@
 #include "fraud_detection/rules_file.h"
 
 #include "base/check.h"
-#include "base/currency.h"
+#include "money/currency.h"
 #include "base/status.h"
 #include "fraud_detection/built_in_rules.h"
 #include "fraud_detection/learning/scorer_file.h"

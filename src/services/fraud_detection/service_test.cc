@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "crypto/hash.h"
 #include "fraud_detection/rules_file.h"
 #include "rpc/client.h"

@@ -6,7 +6,7 @@
 
 #include "base/text/fold.h"
 #include "crypto/hash.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "fraud_detection/tables/email_domain.h"
 
 namespace bookstore::fraud_detection {

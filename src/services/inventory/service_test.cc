@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "contracts/methods.h"
 #include "rpc/client.h"
 #include "tests/fakes/postgres/test_database.h"

@@ -1,7 +1,7 @@
 #include "orchestrator/options.h"
 
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "process/clock_host.h"
 
 namespace bookstore::orchestrator {

@@ -12,7 +12,7 @@
 #include "catalogue/store.h"
 #include "checkout/idempotency/hmac_keys.h"
 #include "checkout/runner.h"
-#include "crypto/customer_token.h"
+#include "keys/customer_token.h"
 #include "executor_client/client.h"
 #include "http/trusted_proxies.h"
 #include "operators/access.h"
@@ -28,7 +28,7 @@
 #include "postgres/pool.h"
 #include "process/options.h"
 #include "resilience/adaptive_limit.h"
-#include "resilience/failure_policy.h"
+#include "failure_policy/failure_policy.h"
 #include "rpc/client.h"
 #include "shop/settings/active_settings.h"
 

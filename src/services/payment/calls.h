@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/money.h"
+#include "money/money.h"
 #include "causality/recorder.h"
 #include "payment/participant.h"
 #include "shop/payment_provider.h"

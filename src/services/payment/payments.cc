@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
-#include "base/crash_point.h"
-#include "base/ids.h"
+#include "crash/crash_point.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_calls.h"

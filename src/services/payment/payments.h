@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_settlements.h"
 #include "payment/ledger_check.h"

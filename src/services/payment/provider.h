@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "shop/payment_provider.h"
 
 // The interface to a payment provider that collects the card in the shopper's browser and models a
@@ -35,7 +35,7 @@ struct TokeniseResponse {
 struct PaymentMethod {
   // The id to charge. It differs from the requested one for a test alias such as pm_card_visa.
   std::string id;
-  std::string brand;  // As named by transaction_verification/card_brand.h.
+  std::string brand;  // As named by validation/card_brand.h.
   std::string last4;
   uint32_t expiry_month = 0;
   uint32_t expiry_year = 0;

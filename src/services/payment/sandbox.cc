@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "base/crash_point.h"
-#include "base/ids.h"
+#include "crash/crash_point.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_operations.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/durable_writes.h"
+#include "crash/durable_writes.h"
 #include "base/random.h"
 #include "payment/provider.h"
 #include "payment/sandbox_faults.h"

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "transaction_verification/card.h"
+#include "validation/card.h"
 
 namespace bookstore::payment {
 namespace {

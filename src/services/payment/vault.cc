@@ -3,13 +3,13 @@
 #include <set>
 
 #include "base/check.h"
-#include "base/crash_point.h"
-#include "base/ids.h"
+#include "crash/crash_point.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "causality/history.h"
 #include "postgres/decode.h"
 #include "telemetry/span.h"
-#include "transaction_verification/card.h"
+#include "validation/card.h"
 
 namespace bookstore::payment {
 

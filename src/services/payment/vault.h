@@ -11,7 +11,7 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "base/random.h"
-#include "causality/order_lifecycle.h"
+#include "checkers/order_lifecycle.h"
 #include "payment/provider.h"
 #include "postgres/combiner.h"
 #include "postgres/pool.h"

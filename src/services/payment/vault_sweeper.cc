@@ -1,6 +1,6 @@
 #include "payment/vault_sweeper.h"
 
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "postgres/decode.h"
 #include "telemetry/log.h"

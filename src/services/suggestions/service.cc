@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "rpc/error_detail.h"
 #include "rpc/order_key.h"

@@ -7,7 +7,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/expiring_map.h"
-#include "causality/order_lifecycle.h"
+#include "checkers/order_lifecycle.h"
 #include "contracts/methods.h"
 #include "rpc/server.h"
 #include "suggestions/recommender.h"

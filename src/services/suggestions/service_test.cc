@@ -9,7 +9,7 @@
 
 #include "base/random.h"
 #include "catalogue/exclusions.h"
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "rpc/client.h"
 #include "rpc/error_detail.h"
 #include "suggestions/search_service.h"

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "rpc/order_key.h"
-#include "transaction_verification/address.h"
-#include "transaction_verification/card.h"
-#include "transaction_verification/customer.h"
+#include "validation/address.h"
+#include "validation/card.h"
+#include "validation/customer.h"
 
 namespace bookstore::transaction_verification {
 namespace {

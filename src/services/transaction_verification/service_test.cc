@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "rpc/client.h"
 #include "rpc/error_detail.h"
 #include "tests/fakes/base/fake_clock.h"

@@ -3,7 +3,7 @@
 #include "base/bytes.h"
 #include "base/ip_address.h"
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "http/client.h"
 #include "http/public_url.h"
 #include "http/trusted_proxies.h"

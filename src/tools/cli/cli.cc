@@ -30,7 +30,7 @@
 #include "platform/state/install_paths.h"
 #include "process/options.h"
 #include "process/version.h"
-#include "resilience/policy_file.h"
+#include "failure_policy/policy_file.h"
 #include "telemetry/log.h"
 #include "terminal/console.h"
 

@@ -12,7 +12,7 @@
 #include "base/health_issue.h"
 #include "base/status.h"
 #include "contracts/methods.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "http/client.h"
 #include "http/public_url.h"
 #include "json/json.h"
@@ -31,7 +31,7 @@
 #include "platform/state/original_folder.h"
 #include "platform/supervisor/status_file.h"
 #include "platform/wait_ready.h"
-#include "resilience/policy_file.h"
+#include "failure_policy/policy_file.h"
 #include "rpc/client.h"
 #include "telemetry/log.h"
 

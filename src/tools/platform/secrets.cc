@@ -10,7 +10,7 @@
 #include "base/status.h"
 #include "contracts/callers.h"
 #include "crypto/certificate.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "platform/postgres/service_roles.h"
 
 namespace bookstore::platform {

@@ -7,7 +7,7 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "crypto/certificate.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 
 namespace bookstore::platform {
 namespace {

@@ -1,5 +1,5 @@
 // Runs our card and postal code rules on published test vectors. The differences must be exactly
-// those that the table in src/services/transaction_verification/README.md lists and explains.
+// those that the table in src/common/validation/README.md lists and explains.
 #include "tests/conformance/cards/public_vectors.h"
 
 #include <gtest/gtest.h>
@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
-#include "transaction_verification/card.h"
-#include "transaction_verification/card_brand.h"
-#include "transaction_verification/country.h"
-#include "transaction_verification/postal_code.h"
+#include "validation/card.h"
+#include "validation/card_brand.h"
+#include "validation/country.h"
+#include "validation/postal_code.h"
 
 namespace bookstore::transaction_verification {
 namespace {
@@ -111,7 +111,7 @@ std::vector<std::string> cells(const std::string& row) {
 }
 
 std::set<Deviation> documented_deviations() {
-  std::ifstream readme(BOOKSTORE_SOURCE_DIR "/src/services/transaction_verification/README.md");
+  std::ifstream readme(BOOKSTORE_SOURCE_DIR "/src/common/validation/README.md");
   std::set<Deviation> deviations;
   bool inside = false;
   for (std::string line; std::getline(readme, line);) {

@@ -4,7 +4,7 @@
 #include "base/status.h"
 #include "payment/sandbox_rules.h"
 #include "rpc/clean_up.h"
-#include "transaction_verification/card.h"
+#include "validation/card.h"
 
 namespace bookstore::checkout {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/clock.h"
-#include "causality/order_registry.h"
+#include "checkers/order_registry.h"
 #include "contracts/methods.h"
 #include "rpc/server.h"
 #include "telemetry/metrics.h"

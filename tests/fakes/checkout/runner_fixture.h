@@ -11,7 +11,7 @@
 
 #include "catalogue/store.h"
 #include "checkout/runner.h"
-#include "crypto/key_ring.h"
+#include "keys/key_ring.h"
 #include "crypto/secret.h"
 #include "executor_client/client.h"
 #include "json/json.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/random.h"
 #include "inventory/store.h"
 #include "tests/fakes/postgres/test_database.h"

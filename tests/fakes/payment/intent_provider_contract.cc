@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 
 namespace bookstore::payment {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "payment/refunds/refund_ledger.h"
 
 namespace bookstore::payment {

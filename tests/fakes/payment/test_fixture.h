@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/random.h"
 #include "payment/sandbox.h"
 #include "payment/vault.h"

@@ -3,10 +3,10 @@
 #include <memory>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "causality/recorder.h"
 #include "contracts/methods.h"
-#include "transaction_verification/card.h"
+#include "validation/card.h"
 
 namespace bookstore::payment {
 namespace {

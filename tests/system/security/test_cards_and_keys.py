@@ -41,7 +41,7 @@ def files_containing(folder, needles):
 
 
 def derive_key(key, purpose):
-    """HKDF-SHA256 with the salt of src/lib/crypto/platform_key.cc."""
+    """HKDF-SHA256 with the salt of src/common/keys/platform_key.cc."""
     return hmac.digest(hmac.digest(b"bookstore platform key v1", key, "sha256"), purpose.encode() + b"\1", "sha256")
 
 

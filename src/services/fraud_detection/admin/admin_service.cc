@@ -5,7 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "fraud_detection/evaluation/promotion.h"
 #include "fraud_detection/learning/model_file.h"

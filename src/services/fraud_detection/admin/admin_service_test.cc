@@ -5,8 +5,8 @@
 
 #include <thread>
 
-#include "base/ids.h"
-#include "causality/order_registry.h"
+#include "ids/ids.h"
+#include "checkers/order_registry.h"
 #include "crypto/hash.h"
 #include "fraud_detection/learning/model_file.h"
 #include "fraud_detection/service.h"

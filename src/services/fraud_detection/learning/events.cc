@@ -6,7 +6,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/ascii.h"
-#include "base/currency.h"
+#include "money/currency.h"
 #include "base/ip_address.h"
 #include "base/status.h"
 #include "fraud_detection/tables/email_domain.h"

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "absl/container/flat_hash_set.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "fraud_detection/store/sql.h"
 #include "json/json.h"
 #include "postgres/decode.h"

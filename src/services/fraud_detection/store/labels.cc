@@ -1,7 +1,7 @@
 #include "fraud_detection/store/labels.h"
 
 #include "absl/container/flat_hash_set.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "fraud_detection/store/assessments.h"
 #include "fraud_detection/store/sql.h"
 #include "postgres/decode.h"

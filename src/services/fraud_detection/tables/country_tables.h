@@ -10,7 +10,7 @@ namespace bookstore::fraud_detection {
 // Returns the issuing country (ISO 3166-1 alpha-2) if `bin`, the first six digits of a card number,
 // belongs to a domestic card scheme (Mir, Troy, Elo, Hipercard, Hiper, Verve, Naranja), or an empty
 // string for any other input. The ranges come from
-// src/services/transaction_verification/iin_ranges.inc.
+// src/common/validation/iin_ranges.inc.
 std::string_view country_of_card(std::string_view bin);
 
 // Returns the standard UTC offset of a country, or nullopt if the country has several offsets or is

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "checkout/api/field_reader.h"
 #include "http/router.h"
 #include "orchestrator/route_context.h"

@@ -10,7 +10,7 @@
 #include "json/json.h"
 #include "orchestrator/admin_api/action_request.h"
 #include "orchestrator/middleware/problems.h"
-#include "resilience/policy_file.h"
+#include "failure_policy/policy_file.h"
 #include "rpc/health.h"
 #include "telemetry/log.h"
 

@@ -6,7 +6,7 @@
 
 #include "json/json.h"
 #include "orchestrator/middleware/openapi.h"
-#include "resilience/policy_file.h"
+#include "failure_policy/policy_file.h"
 #include "rpc/breaker_wire.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 

@@ -7,7 +7,7 @@
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/orders_api/timeline_route.h"
-#include "resilience/policy_file.h"
+#include "failure_policy/policy_file.h"
 
 namespace bookstore::orchestrator {
 namespace {

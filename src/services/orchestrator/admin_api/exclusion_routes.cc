@@ -1,7 +1,7 @@
 #include "orchestrator/admin_api/exclusion_routes.h"
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "catalogue/exclusions.h"
 #include "json/json.h"
 #include "orchestrator/middleware/database_dispatch.h"

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "telemetry/log_parser.h"
 
 namespace bookstore::orchestrator {

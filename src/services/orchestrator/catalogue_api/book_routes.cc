@@ -1,7 +1,7 @@
 #include "orchestrator/catalogue_api/book_routes.h"
 
 #include "base/bytes.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "orchestrator/catalogue_api/book_json.h"
 #include "orchestrator/catalogue_api/book_page.h"

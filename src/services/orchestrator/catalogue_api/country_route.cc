@@ -4,7 +4,7 @@
 
 #include "json/json.h"
 #include "orchestrator/middleware/static_response.h"
-#include "transaction_verification/country.h"
+#include "validation/country.h"
 
 namespace bookstore::orchestrator {
 namespace {

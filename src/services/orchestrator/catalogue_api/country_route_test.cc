@@ -6,8 +6,8 @@
 
 #include "json/json.h"
 #include "tests/fakes/orchestrator/fake_exchange.h"
-#include "transaction_verification/address.h"
-#include "transaction_verification/postal_code.h"
+#include "validation/address.h"
+#include "validation/postal_code.h"
 
 namespace bookstore::orchestrator {
 namespace {

@@ -1,6 +1,6 @@
 #include "orchestrator/catalogue_api/recommendation_routes.h"
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "contracts/methods.h"
 #include "json/json.h"
 #include "orchestrator/auth/customer_auth.h"

@@ -1,7 +1,7 @@
 #include "orchestrator/health/platform_key_check.h"
 
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "postgres/decode.h"
 
 namespace bookstore::orchestrator {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "absl/status/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "postgres/pool.h"
 
 namespace bookstore::orchestrator {

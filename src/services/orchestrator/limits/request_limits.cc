@@ -5,7 +5,7 @@
 #include <mutex>
 #include <vector>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/ip_address.h"
 #include "base/random.h"
 #include "crypto/hash.h"

@@ -1,6 +1,6 @@
 #include "orchestrator/orders_api/order_route.h"
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "orchestrator/auth/customer_auth.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"

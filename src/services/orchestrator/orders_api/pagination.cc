@@ -1,6 +1,6 @@
 #include "orchestrator/orders_api/pagination.h"
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "orchestrator/middleware/request_headers.h"
 
 namespace bookstore::orchestrator {

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "causality/shiviz.h"
 #include "json/json.h"

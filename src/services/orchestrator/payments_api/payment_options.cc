@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_split.h"
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 
 namespace bookstore::orchestrator {
 namespace {

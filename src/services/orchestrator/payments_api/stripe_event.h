@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "crypto/secret.h"
 
 // Verifies and reads the events that Stripe sends to a webhook (https://docs.stripe.com/webhooks).

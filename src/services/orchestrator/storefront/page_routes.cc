@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "http/accept.h"
 #include "http/forwarding_exchange.h"
 #include "orchestrator/catalogue_api/book_page.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "causality/history.h"
 #include "order_executor/state_machine/order_state_machine.h"
 

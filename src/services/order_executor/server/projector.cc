@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "base/backoff.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "telemetry/log.h"
 

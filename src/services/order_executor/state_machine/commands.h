@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "base/ids.h"
-#include "base/money.h"
+#include "ids/ids.h"
+#include "money/money.h"
 #include "order_executor/state_machine/format_version.h"
 #include "order_executor/state_machine/order_state.h"
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 
 namespace bookstore::order_executor {
 

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "payment/calls.h"
 #include "payment/payments.h"

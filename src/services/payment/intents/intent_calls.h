@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "base/money.h"
+#include "money/money.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_steps.h"
 

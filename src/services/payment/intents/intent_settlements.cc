@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "payment/intents/intent_steps.h"
 #include "telemetry/log.h"

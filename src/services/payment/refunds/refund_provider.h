@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "payment/provider.h"
 
 // The interface to the refunds and disputes of a payment provider (https://docs.stripe.com/refunds,

@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "base/concurrency/worker_pool.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "payment/refunds/refund_ledger.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 
 namespace bookstore::payment {

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "base/check.h"
-#include "base/crash_point.h"
-#include "base/ids.h"
+#include "crash/crash_point.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "postgres/decode.h"
 #include "telemetry/log.h"

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "payment/calls.h"
 #include "payment/refunds/refund_ledger.h"

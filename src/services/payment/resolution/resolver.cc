@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "participant/result.h"

@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "json/json.h"
 #include "payment/stripe/requests.h"
@@ -20,7 +20,7 @@ constexpr auto kStatusNames = std::to_array<std::string_view>(
     {"requires_payment_method", "requires_confirmation", "requires_action", "processing",
      "requires_capture", "succeeded", "canceled"});
 
-// The brands that Stripe and transaction_verification/card_brand.h both know, by the same name.
+// The brands that Stripe and validation/card_brand.h both know, by the same name.
 constexpr auto kKnownBrands = std::to_array<std::string_view>(
     {"amex", "diners", "discover", "jcb", "mastercard", "unionpay", "visa"});
 

@@ -2,7 +2,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "http/public_url.h"
 
 namespace bookstore::payment::stripe {

@@ -11,7 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "suggestions/ranking/demand.h"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/money.h"
+#include "money/money.h"
 
 namespace bookstore::catalogue {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/currency.h"
+#include "money/currency.h"
 #include "base/text/clean_text.h"
 
 namespace bookstore::catalogue {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <variant>
 
-#include "base/money.h"
+#include "money/money.h"
 
 namespace bookstore::catalogue {
 

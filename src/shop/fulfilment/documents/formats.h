@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/clock.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "documents/shop.h"
 
 namespace bookstore::documents {

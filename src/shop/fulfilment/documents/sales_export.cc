@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "base/status.h"
 #include "catalogue/tables/cells.h"
 #include "documents/formats.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/durable_writes.h"
+#include "crash/durable_writes.h"
 #include "fulfilment/store.h"
 #include "json/json.h"
 

@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "absl/strings/ascii.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "outbox/rows.h"
 #include "postgres/decode.h"

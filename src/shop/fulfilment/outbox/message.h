@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 
 // The rows of the outbox as plain values.
 namespace bookstore::outbox {

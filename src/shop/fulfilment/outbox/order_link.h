@@ -2,7 +2,7 @@
 
 #include "absl/status/status.h"
 #include "base/deadline.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "postgres/pool.h"
 
 namespace bookstore::outbox {

@@ -1,6 +1,6 @@
 #include "outbox/sender.h"
 
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "outbox/webhook.h"
 #include "telemetry/throttle.h"

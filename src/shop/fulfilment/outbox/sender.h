@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "base/concurrency/periodic_task.h"
-#include "crypto/key_ring.h"
+#include "keys/key_ring.h"
 #include "outbox/queue.h"
 #include "outbox/transport.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "base/ip_address.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "http/response.h"
 #include "outbox/message.h"
 

@@ -10,7 +10,7 @@
 #include "checkout/runner.h"
 #include "checkout/validation/client_address.h"
 #include "checkout/validation/decline_reports.h"
-#include "crypto/customer_token.h"
+#include "keys/customer_token.h"
 #include "executor_client/client.h"
 #include "orders/store.h"
 #include "shop/vouchers/voucher_attempts.h"

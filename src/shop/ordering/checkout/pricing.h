@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/money.h"
+#include "money/money.h"
 #include "checkout/api/request.h"
 #include "orders/order.h"
 #include "shop/pricing/cart.h"

@@ -15,7 +15,7 @@
 #include "checkout/api/request.h"
 #include "checkout/counters.h"
 #include "checkout/payment/payment_check.h"
-#include "resilience/failure_policy.h"
+#include "failure_policy/failure_policy.h"
 #include "shop/payment_provider.h"
 #include "shop/settings/active_settings.h"
 

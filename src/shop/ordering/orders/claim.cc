@@ -2,7 +2,7 @@
 
 #include "absl/strings/cord.h"
 #include "base/check.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "orders/rows.h"
 #include "orders/store.h"

@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "orders/history_rows.h"
 #include "postgres/pool.h"
 

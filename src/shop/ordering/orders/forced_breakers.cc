@@ -6,7 +6,7 @@
 #include "base/status.h"
 #include "postgres/decode.h"
 #include "postgres/error.h"
-#include "resilience/policy_file.h"
+#include "failure_policy/policy_file.h"
 #include "telemetry/log.h"
 
 namespace bookstore::orders {

@@ -9,7 +9,7 @@
 #include "base/concurrency/periodic_task.h"
 #include "base/deadline.h"
 #include "postgres/pool.h"
-#include "resilience/failure_policy.h"
+#include "failure_policy/failure_policy.h"
 
 namespace bookstore::orders {
 

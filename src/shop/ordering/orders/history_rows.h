@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "causality/timeline.h"
 #include "postgres/pool.h"
 

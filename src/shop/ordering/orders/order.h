@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "base/ids.h"
-#include "base/money.h"
+#include "ids/ids.h"
+#include "money/money.h"
 #include "orders/state.h"
 
 namespace bookstore::orders {

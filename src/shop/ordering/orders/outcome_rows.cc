@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "orders/rows.h"
 #include "orders/store.h"

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "postgres/pool.h"
 
 // Removes data from finished orders, when a retention period ends or on a customer's request

@@ -1,5 +1,5 @@
 #include "base/check.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "orders/rows.h"
 #include "orders/store.h"

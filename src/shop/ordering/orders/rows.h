@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "crypto/customer_token.h"
+#include "keys/customer_token.h"
 #include "orders/store.h"
 #include "postgres/decode.h"
 #include "postgres/param.h"

@@ -1,7 +1,7 @@
 #include "orders/store.h"
 
 #include "base/check.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "json/json.h"
 #include "orders/rows.h"

@@ -1,4 +1,4 @@
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "orders/rows.h"
 #include "orders/store.h"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "base/currency.h"
+#include "money/currency.h"
 
 namespace bookstore::shop {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/random.h"
 #include "orders/id_bound.h"
 #include "tests/fakes/postgres/test_database.h"

@@ -7,7 +7,7 @@
 
 #include "base/file.h"
 #include "base/status.h"
-#include "causality/required_order.h"
+#include "checkers/required_order.h"
 #include "causality/shiviz.h"
 #include "json/json.h"
 #include "terminal/console.h"

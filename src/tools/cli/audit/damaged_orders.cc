@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "causality/vector_clock.h"
 #include "contracts/methods.h"

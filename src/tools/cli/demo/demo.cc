@@ -4,7 +4,7 @@
 #include <chrono>
 #include <thread>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "cli/audit/causality_check.h"
 #include "cli/commands.h"

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <utility>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "postgres/decode.h"
 

@@ -2,11 +2,11 @@
 
 #include <array>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "json/json.h"
 #include "postgres/decode.h"
-#include "transaction_verification/card.h"
+#include "validation/card.h"
 
 namespace bookstore::cli {
 

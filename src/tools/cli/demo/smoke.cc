@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "cli/demo/demo.h"
 #include "json/json.h"

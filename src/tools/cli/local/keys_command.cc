@@ -19,7 +19,7 @@
 #include "base/status.h"
 #include "cli/command_summary.h"
 #include "cli/operators/record_command.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "json/json.h"
 #include "platform/options.h"
 #include "platform/os/fd.h"

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/file.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "cli/command_summary.h"
 #include "documents/templates.h"
 #include "json/json.h"

@@ -7,7 +7,7 @@
 #include "cli/commands.h"
 #include "cli/demo/shop_client.h"
 #include "cli/local/readiness_text.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "http/client.h"
 #include "json/json.h"
 #include "platform/os/procfs.h"

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "cli/admin_client.h"
 #include "cli/commands.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "base/text/utf8.h"
 #include "json/json.h"
 #include "terminal/local_time.h"

@@ -6,7 +6,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "platform/state/endpoints.h"
 #include "postgres/decode.h"
 #include "postgres/schema_version.h"

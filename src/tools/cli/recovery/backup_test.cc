@@ -11,7 +11,7 @@
 #include "cli/commands.h"
 #include "cli/recovery/backup_command.h"
 #include "cli/recovery/restore_command.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "platform/postgres/database_checks.h"
 #include "platform/postgres/temporary_database.h"
 #include "platform/state/endpoints.h"

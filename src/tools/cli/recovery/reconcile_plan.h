@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/money.h"
+#include "money/money.h"
 #include "inventory/participant.h"
 #include "inventory/stock.h"
 #include "orders/state.h"

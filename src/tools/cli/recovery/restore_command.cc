@@ -16,7 +16,7 @@
 #include "cli/operators/record_command.h"
 #include "cluster_record/cluster_store.h"
 #include "crypto/hash.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "platform/config/config_file.h"
 #include "platform/options.h"
 #include "platform/postgres/database_checks.h"

@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "platform/state/executor_folders.h"
 #include "postgres/decode.h"
 #include "postgres/schema_version.h"

@@ -13,7 +13,7 @@
 #include "base/bytes.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 #include "terminal/text.h"
 
 namespace bookstore::platform {

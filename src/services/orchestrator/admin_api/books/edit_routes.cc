@@ -1,6 +1,6 @@
 #include "orchestrator/admin_api/books/edit_routes.h"
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "catalogue/import/import.h"
 #include "json/json.h"

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "orchestrator/admin_api/admin_router.h"
 #include "orchestrator/route_context.h"
 

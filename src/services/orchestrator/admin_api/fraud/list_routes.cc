@@ -7,7 +7,7 @@
 #include "orchestrator/auth/audited_exchange.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/middleware/request_headers.h"
-#include "transaction_verification/customer.h"
+#include "validation/customer.h"
 
 namespace bookstore::orchestrator {
 namespace {

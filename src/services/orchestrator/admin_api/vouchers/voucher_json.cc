@@ -2,8 +2,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "base/currency.h"
-#include "base/money.h"
+#include "money/currency.h"
+#include "money/money.h"
 
 namespace bookstore::orchestrator {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/random.h"
 #include "catalogue/isbn.h"
 #include "checkout/api/card_number.h"

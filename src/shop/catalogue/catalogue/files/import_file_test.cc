@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "base/clock.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/random.h"
 #include "inventory/store.h"
 #include "tests/fakes/postgres/test_database.h"

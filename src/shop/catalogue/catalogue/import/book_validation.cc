@@ -8,7 +8,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/civil_time.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/text/clean_text.h"
 #include "base/text/utf8.h"
 #include "catalogue/book_names.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "base/currency.h"
+#include "money/currency.h"
 #include "catalogue/price.h"
 
 namespace bookstore::catalogue::onix {

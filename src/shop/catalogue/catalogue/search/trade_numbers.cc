@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "absl/strings/ascii.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/text/clean_text.h"
 #include "base/text/utf8.h"
 #include "catalogue/isbn.h"

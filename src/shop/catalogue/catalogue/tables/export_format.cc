@@ -1,7 +1,7 @@
 // The CSV format of the export, which the layout "Bookstore export" reads.
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "base/currency.h"
+#include "money/currency.h"
 #include "base/text/clean_text.h"
 #include "catalogue/book_names.h"
 #include "catalogue/import/book_validation.h"

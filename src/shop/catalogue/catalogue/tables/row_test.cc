@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "catalogue/tables/test_tables.h"
 
 namespace bookstore::catalogue {

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "base/status.h"
 #include "base/text/clean_text.h"
 #include "catalogue/tables/cells.h"

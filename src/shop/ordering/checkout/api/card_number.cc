@@ -7,8 +7,8 @@
 
 #include "base/text/clean_text.h"
 #include "json/json.h"
-#include "transaction_verification/card.h"
-#include "transaction_verification/card_brand.h"
+#include "validation/card.h"
+#include "validation/card_brand.h"
 
 namespace bookstore::checkout {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/money.h"
+#include "money/money.h"
 #include "checkout/pricing.h"
 #include "json/fwd.h"
 #include "orders/order.h"

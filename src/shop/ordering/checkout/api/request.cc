@@ -8,7 +8,7 @@
 #include "checkout/api/card_number.h"
 #include "checkout/api/field_reader.h"
 #include "json/json.h"
-#include "transaction_verification/address.h"
+#include "validation/address.h"
 
 namespace bookstore::checkout {
 namespace {

@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/money.h"
+#include "money/money.h"
 #include "json/problem.h"
 #include "orders/order.h"
 

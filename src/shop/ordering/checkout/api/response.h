@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "checkout/api/request.h"
 #include "json/problem.h"
 #include "orders/order.h"

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/backoff.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "checkout/cleanup/protocol.h"
 #include "contracts/methods.h"

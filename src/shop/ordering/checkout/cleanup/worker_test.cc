@@ -3,7 +3,7 @@
 #include <atomic>
 #include <thread>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 #include "tests/fakes/checkout/runner_fixture.h"
 #include "tests/fakes/rpc/fake_dns.h"
 

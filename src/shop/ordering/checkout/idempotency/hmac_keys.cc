@@ -3,7 +3,7 @@
 #include "base/bytes.h"
 #include "checkout/api/card_number.h"
 #include "crypto/hash.h"
-#include "crypto/platform_key.h"
+#include "keys/platform_key.h"
 
 namespace bookstore::checkout {
 namespace {

@@ -6,7 +6,7 @@
 #include "base/deadline.h"
 #include "checkout/api/response.h"
 #include "checkout/idempotency/hmac_keys.h"
-#include "crypto/customer_token.h"
+#include "keys/customer_token.h"
 #include "orders/store.h"
 #include "postgres/pool.h"
 

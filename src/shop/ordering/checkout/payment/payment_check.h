@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "base/ids.h"
+#include "ids/ids.h"
 
 namespace bookstore::checkout {
 

@@ -1,7 +1,7 @@
 #include "checkout/submission/submit.h"
 
 #include "absl/strings/str_cat.h"
-#include "base/crash_point.h"
+#include "crash/crash_point.h"
 #include "base/status.h"
 #include "checkout/validation/step_messages.h"
 #include "orders/history_writer.h"

@@ -10,7 +10,7 @@
 
 #include "base/clock.h"
 #include "checkout/api/request.h"
-#include "resilience/failure_policy.h"
+#include "failure_policy/failure_policy.h"
 
 // The dependency graph of a checkout's validation steps, as a state machine without threads, I/O or
 // clocks. It takes step results and returns actions, which step_runner.cc turns into RPCs and

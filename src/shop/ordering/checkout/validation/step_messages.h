@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "base/clock.h"
-#include "base/money.h"
+#include "money/money.h"
 #include "checkout/api/request.h"
 #include "checkout/payment/card_facts.h"
 #include "checkout/validation/step_graph.h"

@@ -8,14 +8,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
-#include "base/currency.h"
+#include "money/currency.h"
 #include "base/file.h"
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/price.h"
 #include "markup/markdown.h"
 #include "shop/settings/field.h"
-#include "transaction_verification/country.h"
+#include "validation/country.h"
 
 namespace bookstore::shop {
 namespace {

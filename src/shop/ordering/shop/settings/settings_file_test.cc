@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "absl/strings/str_replace.h"
-#include "transaction_verification/country.h"
+#include "validation/country.h"
 
 namespace bookstore::shop {
 namespace {

@@ -1,0 +1,79 @@
+#include "validation/postal_code.h"
+
+#include <algorithm>
+
+#include "base/text/clean_text.h"
+#include "base/text/utf8.h"
+#include "validation/text.h"
+
+namespace bookstore::transaction_verification {
+namespace {
+
+constexpr std::string_view kPostalMark = "〒";
+// "C.P." abbreviates "postal code" in Spanish, French and Portuguese, as in "C.P. 06000".
+constexpr std::string_view kRomanceLanguagePrefix = "CP";
+
+constexpr FieldError kPostalCodeNotUsed{
+    "/postal_code", "invalid", "This country does not need a postal code. Leave it empty."};
+constexpr FieldError kNotInRegion{
+    "/postal_code", "not_in_region",
+    "This postal code does not match the state or province. Check both."};
+
+bool is_ascii(std::string_view text) {
+  return std::all_of(text.begin(), text.end(), [](char c) { return (c & 0x80) == 0; });
+}
+
+}  // namespace
+
+NormalisedCode::NormalisedCode(std::string_view input) {
+  if (is_ascii(input)) {
+    append(input);
+    return;
+  }
+  const std::string cleaned = base::clean_code(input);
+  std::string_view rest = cleaned;
+  if (rest.starts_with(kPostalMark)) rest.remove_prefix(kPostalMark.size());
+  append(rest);
+}
+
+void NormalisedCode::append(std::string_view ascii) {
+  for (const char c : ascii) {
+    if (c == ' ' || c == '-' || c == '.') continue;
+    if (size_ == text_.size() || !(is_letter(c) || is_digit(c))) {
+      text_[0] = '?';
+      size_ = 1;
+      return;
+    }
+    text_[size_++] = to_upper(c);
+  }
+}
+
+bool is_postal_code_of(const AddressRule& rule, std::string_view normalised_code) {
+  if (matches_postal_pattern(rule.postal_pattern, normalised_code)) return true;
+  for (const std::string_view prefix : {rule.country, rule.vehicle_code, kRomanceLanguagePrefix}) {
+    if (!prefix.empty() && normalised_code.starts_with(prefix) &&
+        matches_postal_pattern(rule.postal_pattern, normalised_code.substr(prefix.size()))) {
+      return true;
+    }
+  }
+  return false;
+}
+
+void check_postal_code(const AddressRule& rule, std::string_view input, std::string_view region,
+                       FieldErrors& errors) {
+  const NormalisedCode normalised(input);
+  const std::string_view code = normalised.text();
+  if (code.find_first_not_of('0') == std::string_view::npos) {
+    if (rule.requires_field('Z')) errors.push_back(missing_postal_code_error(rule));
+  } else if (rule.postal_pattern.empty()) {
+    const bool acceptable =
+        base::utf8::count(input) <= kPostalCodeBytesMax && !has_control_characters(input);
+    if (!acceptable) errors.push_back(kPostalCodeNotUsed);
+  } else if (!is_postal_code_of(rule, code)) {
+    errors.push_back(invalid_postal_code_error(rule));
+  } else if (!may_be_in_region(rule.country, trimmed(region), code)) {
+    errors.push_back(kNotInRegion);
+  }
+}
+
+}  // namespace bookstore::transaction_verification

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <array>
+#include <string_view>
+
+#include "validation/country.h"
+#include "validation/field_error.h"
+#include "validation/postal_pattern.h"
+
+namespace bookstore::transaction_verification {
+
+// A postal code or country code normalised to upper-case ASCII letters and digits, for matching
+// against the per-country address rules (country.h). Removes spaces, hyphens, dots and a leading
+// Japanese postal mark 〒, and converts full-width characters. The text is "?", which is no valid
+// code, if the input has other characters or more than 16 remain.
+class NormalisedCode {
+ public:
+  explicit NormalisedCode(std::string_view input);
+  std::string_view text() const { return {text_.data(), size_}; }
+
+ private:
+  void append(std::string_view ascii);
+
+  std::array<char, kPostalCodeBytesMax> text_;
+  size_t size_ = 0;
+};
+
+// Returns true if a normalised code matches the country's pattern, with or without a country prefix
+// ("LV-", "D-").
+bool is_postal_code_of(const AddressRule& rule, std::string_view normalised_code);
+
+// Validates the postal code `input` against the country's pattern and the state or province
+// `region`, and appends at most one error. A code of only zeros counts as missing, because shoppers
+// enter zeros in forms that require a value. A country without a pattern accepts any text of up to
+// 16 characters without control characters.
+void check_postal_code(const AddressRule& rule, std::string_view input, std::string_view region,
+                       FieldErrors& errors);
+
+}  // namespace bookstore::transaction_verification

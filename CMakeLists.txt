@@ -15,6 +15,7 @@ foreach(folder IN ITEMS
     # layer 1
     lib/json lib/causality lib/resilience lib/raft lib/crypto lib/telemetry lib/terminal lib/learning
     lib/markup lib/spreadsheet
+    common/ids common/money common/crash common/keys common/checkers common/failure_policy common/validation
     common/contracts
     # layer 2
     lib/embedding common/rpc lib/http lib/otlp lib/postgres

@@ -4,10 +4,10 @@
 #include "base/file.h"
 #include "checkers/order_registry.h"
 #include "configuration/option_table.h"
-#include "keys/platform_key.h"
 #include "fraud_detection/admin/admin_service.h"
 #include "fraud_detection/options.h"
 #include "fraud_detection/service.h"
+#include "keys/platform_key.h"
 #include "postgres/pool.h"
 #include "postgres/schema_version.h"
 #include "process/checker_options.h"
@@ -32,18 +32,18 @@ int main(int argc, char** argv) {
       fraud_detection::IpCountries::read(fraud_detection::ip_country_files(options));
   if (!ip_countries.ok()) return process.fail(ip_countries.status());
 
-  causality::OrderRegistry ledger(process::registry_config(options, "fraud"), process.clock());
+  checkers::OrderRegistry ledger(process::registry_config(options, "fraud"), process.clock());
   const std::string key_file = options.text("key-file");
   // A missing file is a deployment error, such as a volume that is not mounted.
   if (access(key_file.c_str(), R_OK) != 0)
     return process.fail(base::file_error("--key-file: cannot read", key_file));
   // Stays in use only if the key file is damaged, which must not stop the shop.
-  const crypto::Secret temporary_key(crypto::random_bytes(crypto::kPlatformKeySize));
+  const crypto::Secret temporary_key(crypto::random_bytes(keys::kPlatformKeySize));
   fraud_detection::Service service(
       {.counters = fraud_detection::counters_config(options)},
       {process.clock(), process.metrics(), temporary_key, rules, *ip_countries});
   const process::KeyWatch key_watch([&] {
-    const auto key = crypto::load_key_file(key_file);
+    const auto key = keys::load_key_file(key_file);
     if (key.ok()) service.replace_key(*key);
     return key.status();
   });

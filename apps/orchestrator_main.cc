@@ -8,9 +8,9 @@
 #include "configuration/option_table.h"
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
+#include "http/server.h"
 #include "keys/key_ring.h"
 #include "keys/platform_key.h"
-#include "http/server.h"
 #include "orchestrator/admin_api/import_route.h"
 #include "orchestrator/admin_api/outbox/mail_composer.h"
 #include "orchestrator/backends.h"
@@ -51,7 +51,7 @@ void export_supervisor_heartbeat(const std::string& logs, bookstore::telemetry::
 int main(int argc, char** argv) {
   using namespace bookstore;
   process::Program program = configuration::program_of(configuration::kOrchestrator);
-  program.options.declaration("key-file").required = !crypto::platform_key_is_in_environment();
+  program.options.declaration("key-file").required = !keys::platform_key_is_in_environment();
   program.options.declaration("pages").default_value = base::installed_data("web").string();
   process::Process process(std::move(program), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
@@ -67,11 +67,11 @@ int main(int argc, char** argv) {
   (*settings)->add_monitoring(process.readiness(), process.metrics());
   options.runner.settings = &(*settings)->settings();
   const auto load_key = [&values] {
-    return crypto::load_platform_key(values.text("key-file"), crypto::IfMissing::kFail);
+    return keys::load_platform_key(values.text("key-file"), keys::IfMissing::kFail);
   };
   auto key = load_key();
   if (!key.ok()) return process.fail(key.status());
-  crypto::KeyRing keys(*std::move(key), process.clock());
+  keys::KeyRing keys(*std::move(key), process.clock());
   const process::KeyWatch key_watch([&] {
     auto reloaded = load_key();
     return reloaded.ok() ? keys.replace(*std::move(reloaded)) : reloaded.status();

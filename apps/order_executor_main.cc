@@ -69,7 +69,7 @@ int run(int argc, char** argv) {
         return store.project(batch, deadline, known_projected_index.load());
       },
       process.clock(), process.metrics());
-  orders::ForcedBreakers breaker_overrides(pool, resilience::ActivePolicy::of_process());
+  orders::ForcedBreakers breaker_overrides(pool, failure_policy::ActivePolicy::of_process());
   breaker_overrides.start_polling();
   order_executor::RpcParticipants::Config participants_config{
       .inventory = options.list("inventory"), .payment = options.list("payment")};

@@ -83,8 +83,7 @@ int run(int argc, char** argv) {
        .multilingual_store = multilingual != nullptr ? &multilingual->store() : nullptr},
       store, {pool, store, (*models)->current().settings().unrelated_cosine}, process.clock(),
       process.metrics());
-  causality::OrderRegistry ledger(process::registry_config(options, "suggestions"),
-                                  process.clock());
+  checkers::OrderRegistry ledger(process::registry_config(options, "suggestions"), process.clock());
   rpc::Server server({.listen = process.listen(), .threads = options.size("threads")},
                      process.clock(), &ledger);
   service.register_on(server);

@@ -17,8 +17,8 @@ int main(int argc, char** argv) {
   if (const auto exit_code = process.parse()) return *exit_code;
   const process::Options& options = process.options();
 
-  causality::OrderRegistry ledger(process::registry_config(options, "verification"),
-                                  process.clock());
+  checkers::OrderRegistry ledger(process::registry_config(options, "verification"),
+                                 process.clock());
   transaction_verification::Service service({.orders_max = options.size("orders-max")},
                                             process.clock(), process.metrics());
   rpc::Server server({.listen = process.listen()}, process.clock(), &ledger);

@@ -1,15 +1,18 @@
 # Enforces the layering rules. A library is declared with
 #   bookstore_library(NAME inventory LAYER 4 [PROFILE io_bound] HDRS ... SRCS ... DEPS ... EXTERNAL ...)
-# The configure step fails if a dependency is not in a lower layer, if a folder links a third-party
-# library that it may not use, or (bookstore_check_includes) if a file includes a header of a target
-# that it does not depend on. A module's I/O-free logic is a separate, lower target, `<name>_core`,
-# in the same folder. build_time.cmake describes the profiles.
+# The configure step fails if a dependency is in neither a lower group nor a lower layer of the same
+# group, if a folder links a third-party library that it may not use, or (bookstore_check_includes)
+# if a file includes a header of a target that it does not depend on. A module's I/O-free logic is a
+# separate, lower target, `<name>_core`, in the same folder. build_time.cmake describes the profiles.
 
 include("${CMAKE_CURRENT_LIST_DIR}/build_time.cmake")
 
 define_property(GLOBAL PROPERTY bookstore_libraries)
 
-# Each group of src/ is an include root: src/lib/raft/node.h is included as "raft/node.h".
+# From lowest to highest (docs/adr/0118).
+set(BOOKSTORE_GROUP_ORDER src/lib src/common src/shop src/services src/tools)
+
+# Each of these folders is an include root: src/lib/raft/node.h is included as "raft/node.h".
 set(BOOKSTORE_SOURCE_GROUPS lib common shop/catalogue shop/ordering shop/fulfilment services tools)
 list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${CMAKE_SOURCE_DIR}/src/"
      OUTPUT_VARIABLE BOOKSTORE_INCLUDE_ROOTS)
@@ -28,22 +31,40 @@ function(bookstore_use_externals target folder)
   endforeach()
 endfunction()
 
+# Records the group and layer of the library `name` in the folder `path`. Fails unless each
+# dependency in ARGN is in a lower group, or in a lower layer of the same group.
+function(bookstore_place_library name path layer)
+  string(REGEX MATCH "^src/[^/]+" group "${path}")
+  list(FIND BOOKSTORE_GROUP_ORDER "${group}" rank)
+  if(rank EQUAL -1)
+    message(FATAL_ERROR "${name}: ${path} is in none of the groups ${BOOKSTORE_GROUP_ORDER}")
+  endif()
+  foreach(dep IN LISTS ARGN)
+    get_property(dep_layer GLOBAL PROPERTY bookstore_layer_${dep})
+    get_property(dep_group GLOBAL PROPERTY bookstore_group_${dep})
+    list(FIND BOOKSTORE_GROUP_ORDER "${dep_group}" dep_rank)
+    if(dep_rank EQUAL -1)
+      message(FATAL_ERROR "${name}: '${dep}' is not a library declared before it")
+    elseif(dep_rank GREATER rank)
+      message(FATAL_ERROR "${name} (${group}) may not link ${dep} (${dep_group}): "
+                          "a target may not link a higher group")
+    elseif(dep_rank EQUAL rank AND NOT dep_layer LESS layer)
+      message(FATAL_ERROR "${name} (layer ${layer}) may not link ${dep} (layer ${dep_layer}): "
+                          "within a group, a target may only link lower layers")
+    endif()
+  endforeach()
+  set_property(GLOBAL PROPERTY bookstore_group_${name} "${group}")
+  set_property(GLOBAL PROPERTY bookstore_layer_${name} ${layer})
+endfunction()
+
 function(bookstore_library)
   cmake_parse_arguments(LIB "" "NAME;LAYER;PROFILE" "HDRS;SRCS;DEPS;EXTERNAL" ${ARGN})
   if(LIB_UNPARSED_ARGUMENTS OR NOT LIB_NAME OR "${LIB_LAYER}" STREQUAL "")
     message(FATAL_ERROR "bookstore_library: NAME and LAYER are required; unknown: ${LIB_UNPARSED_ARGUMENTS}")
   endif()
   get_filename_component(folder "${CMAKE_CURRENT_SOURCE_DIR}" NAME)
-  foreach(dep IN LISTS LIB_DEPS)
-    get_property(dep_layer GLOBAL PROPERTY bookstore_layer_${dep})
-    if("${dep_layer}" STREQUAL "")
-      message(FATAL_ERROR "${LIB_NAME}: '${dep}' is not a library declared before it")
-    endif()
-    if(NOT dep_layer LESS LIB_LAYER)
-      message(FATAL_ERROR "${LIB_NAME} (layer ${LIB_LAYER}) may not link ${dep} (layer ${dep_layer}): "
-                          "a target may only link lower layers")
-    endif()
-  endforeach()
+  file(RELATIVE_PATH path "${CMAKE_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
+  bookstore_place_library(${LIB_NAME} "${path}" ${LIB_LAYER} ${LIB_DEPS})
   if(LIB_SRCS)
     add_library(${LIB_NAME} STATIC ${LIB_SRCS})
   else()
@@ -67,7 +88,6 @@ function(bookstore_library)
   bookstore_use_profile(${LIB_NAME} ${LIB_PROFILE})
 
   set_property(GLOBAL APPEND PROPERTY bookstore_libraries ${LIB_NAME})
-  set_property(GLOBAL PROPERTY bookstore_layer_${LIB_NAME} ${LIB_LAYER})
   set(closure ${LIB_NAME})
   foreach(dep IN LISTS LIB_DEPS)
     get_property(dep_closure GLOBAL PROPERTY bookstore_closure_${dep})

@@ -22,7 +22,7 @@ except ImportError:
     import sre_parse as sre
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-OUT = ROOT / "src" / "services" / "transaction_verification"
+OUT = ROOT / "src" / "common" / "validation"
 SOURCE = "google-i18n-address 3.1.1 (libaddressinput's metadata)"
 # Overrides for countries where the source is outdated or rejects commonly written forms. Patterns
 # omit spaces, hyphens and the country prefix, which are optional everywhere. They agree with

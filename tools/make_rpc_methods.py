@@ -30,7 +30,7 @@ inline constexpr std::string_view k{name}Callers[] = {{{callers}}};
 inline constexpr ::bookstore::contracts::Method<{request}, {reply}> k{name}{{
     .service = "{service}",
     .name = "{name}",
-    .traffic_class = ::bookstore::resilience::TrafficClass::k{traffic_class},
+    .traffic_class = ::bookstore::failure_policy::TrafficClass::k{traffic_class},
     .callers = k{name}Callers}};
 """
 

@@ -5,7 +5,7 @@
 # URL paths to the built files.
 build_web() {
   local pages=$ROOT/build/web work=$ROOT/build/web-work
-  needs_rebuild "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/services/transaction_verification/*.inc \
+  needs_rebuild "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/common/validation/*.inc \
     "$ROOT/src/common/money/currency.cc" || return 0
   log "building the web pages"
   rm -rf -- "$pages.part" "$work/tables"

@@ -10,10 +10,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "bench/load/load_generator.h"
 #include "cli/demo/shop_client.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "platform/supervisor/status_file.h"
 
@@ -158,7 +158,7 @@ class OutageBench {
   }
 
   absl::StatusOr<http::Response> post(const cli::Shopper& shopper, const std::string& book) {
-    return shop_.checkout(cli::checkout_body(shopper, {book, 1}), base::make_ulid(clock_, random_));
+    return shop_.checkout(cli::checkout_body(shopper, {book, 1}), ids::make_ulid(clock_, random_));
   }
 
   absl::StatusOr<PlatformSample> read() {

@@ -54,12 +54,12 @@ double card_check_ns(base::WallMs now_ms) {
   size_t errors = 0;
   const double ns = median_ns([&](int i) {
     const std::string_view number = kNumbers[i % 8];
-    errors += transaction_verification::check_card({.number = number,
-                                                    .expiry_month = 12,
-                                                    .expiry_year = 2030,
-                                                    .cvc_length = number.size() == 15 ? 4u : 3u,
-                                                    .holder_name = "Ada Lovelace"},
-                                                   now_ms)
+    errors += validation::check_card({.number = number,
+                                      .expiry_month = 12,
+                                      .expiry_year = 2030,
+                                      .cvc_length = number.size() == 15 ? 4u : 3u,
+                                      .holder_name = "Ada Lovelace"},
+                                     now_ms)
                   .errors.size();
   });
   BOOKSTORE_CHECK(errors == 0, "a benchmark card failed validation");
@@ -69,14 +69,14 @@ double card_check_ns(base::WallMs now_ms) {
 double billing_check_ns() {
   size_t errors = 0;
   const double ns = median_ns([&](int) {
-    errors += transaction_verification::check_address({.line1 = "1 Main Street",
-                                                       .line2 = "",
-                                                       .city = "San Francisco",
-                                                       .region = "California",
-                                                       .postal_code = "94105",
-                                                       .country = "US"})
+    errors += validation::check_address({.line1 = "1 Main Street",
+                                         .line2 = "",
+                                         .city = "San Francisco",
+                                         .region = "California",
+                                         .postal_code = "94105",
+                                         .country = "US"})
                   .size();
-    errors += transaction_verification::check_customer("Ada Lovelace", "ada@example.com").size();
+    errors += validation::check_customer("Ada Lovelace", "ada@example.com").size();
   });
   BOOKSTORE_CHECK(errors == 0, "the benchmark address failed validation");
   return ns;

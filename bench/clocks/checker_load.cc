@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "contracts/methods.h"
+#include "ids/ids.h"
 #include "telemetry/log.h"
 
 namespace bookstore::bench {
@@ -102,13 +102,13 @@ void CheckerLoad::call(const M& method, const typename M::Request& request, cons
 
 void CheckerLoad::begin() {
   auto order = std::make_shared<Order>();
-  order->scope = {base::make_order_id(clock_, random_).value,
+  order->scope = {ids::make_order_id(clock_, random_).value,
                   {order->attempt, 0},
                   std::make_shared<causality::Recorder>("orchestrator-1")};
   const uint64_t shopper = random_.below(kShoppers);
   const checkout::CheckoutRequest cart = cart_of(shopper);
   const std::vector<orders::Line> lines = {{"dune", "Dune", 1, 900}, {"emma", "Emma", 1, 900}};
-  const base::Money total = {"EUR", static_cast<int64_t>(500 + random_.below(4'000))};
+  const money::Money total = {"EUR", static_cast<int64_t>(500 + random_.below(4'000))};
   const checkout::StepInput input{cart,           lines,           total, order->scope.order_id,
                                   order->attempt, clock_.wall_ms()};
   // Init includes the fast checks. The search for suggestions is not part of this benchmark.

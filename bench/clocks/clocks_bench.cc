@@ -13,9 +13,9 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/clock.h"
-#include "ids/ids.h"
 #include "base/random.h"
 #include "checkers/order_registry.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "rpc/order_metadata.h"
 
@@ -120,8 +120,8 @@ class SimulatedClock final : public base::Clock {
 Memory measure_registry(const BenchClocksOptions& options) {
   SimulatedClock clock;
   base::SeededRandom random(1);
-  causality::OrderRegistry registry({.host = "fraud", .tombstone_ms = options.tombstone_s * 1'000},
-                                    clock);
+  checkers::OrderRegistry registry({.host = "fraud", .tombstone_ms = options.tombstone_s * 1'000},
+                                   clock);
   Memory memory;
   causality::VectorClock initial_clock;
   BOOKSTORE_CHECK(initial_clock.set("orchestrator-1", 3));
@@ -129,7 +129,7 @@ Memory measure_registry(const BenchClocksOptions& options) {
   const int64_t per_tombstone_period = per_ms * options.tombstone_s * 1'000;
   const double started_us = cpu_us();
   for (int64_t i = 1; i <= options.orders; ++i) {
-    const std::string id = base::make_order_id(clock, random).value;
+    const std::string id = ids::make_order_id(clock, random).value;
     {
       auto init = registry.init(id, {1, 0}, clock.wall_ms());
       BOOKSTORE_CHECK(init.ok(), "the registry rejected an Init");
@@ -144,10 +144,10 @@ Memory measure_registry(const BenchClocksOptions& options) {
     }
     const auto sealed = registry.seal(id, 1, initial_clock);
     BOOKSTORE_CHECK(sealed.ok() &&
-                    sealed->outcome == causality::OrderLifecycle::SealResult::kSealed);
+                    sealed->outcome == checkers::OrderLifecycle::SealResult::kSealed);
     const auto cleared = registry.clear(id, 1, sealed->clock);
     BOOKSTORE_CHECK(cleared.ok() &&
-                    cleared->outcome == causality::OrderLifecycle::ClearResult::kCleared);
+                    cleared->outcome == checkers::OrderLifecycle::ClearResult::kCleared);
     if (i % per_ms == 0) clock.advance_one_ms();
     if (i % per_tombstone_period == 0) memory.pss_kb.push_back(pss_kb());
   }
@@ -162,7 +162,7 @@ Memory measure_registry(const BenchClocksOptions& options) {
 int bench_clocks(const BenchClocksOptions& options) {
   const base::SystemClock clock;
   base::SystemRandom random;
-  const Cost cost = measure_rpcs(options.rpcs, base::make_order_id(clock, random).value);
+  const Cost cost = measure_rpcs(options.rpcs, ids::make_order_id(clock, random).value);
   const Memory memory = measure_registry(options);
   const bool flat = memory.spread() <= kSpreadMax && memory.orders == 0;
   if (options.as_json) {

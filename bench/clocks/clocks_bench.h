@@ -13,7 +13,7 @@ struct BenchClocksOptions {
 };
 
 // Runs `bench clocks`, which measures in one process the vector clock cost of a call and whether
-// the memory of a causality::OrderRegistry stays bounded. Returns the exit code: 0 if it does, 2 if
+// the memory of a checkers::OrderRegistry stays bounded. Returns the exit code: 0 if it does, 2 if
 // not.
 int bench_clocks(const BenchClocksOptions& options);
 

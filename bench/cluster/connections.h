@@ -12,10 +12,10 @@ namespace bookstore::bench {
 
 // Returns a failure policy whose breakers never open, so that a slow leader is measured instead of
 // being cut off.
-inline const resilience::ActivePolicy& policy_without_breakers() {
-  static const resilience::ActivePolicy policies([] {
-    resilience::FailurePolicy policy;
-    for (const resilience::TrafficClass work : resilience::kTrafficClasses)
+inline const failure_policy::ActivePolicy& policy_without_breakers() {
+  static const failure_policy::ActivePolicy policies([] {
+    failure_policy::FailurePolicy policy;
+    for (const failure_policy::TrafficClass work : failure_policy::kTrafficClasses)
       policy.calls[{"leader", work}].breaker.mode = resilience::CircuitBreaker::Mode::kObserving;
     return policy;
   }());

@@ -3,7 +3,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "bench/cluster/cluster.h"
 #include "bench/cluster/connections.h"
@@ -11,6 +10,7 @@
 #include "bench/cluster/member_processes.h"
 #include "bench/cluster/submit_request.h"
 #include "contracts/method.h"
+#include "ids/ids.h"
 #include "platform/os/ports.h"
 
 namespace bookstore::bench {
@@ -36,7 +36,7 @@ std::string address(int port) {
 
 // Returns a Put whose key is the order id and whose key and value together are as large as a
 // Submit.
-etcdserverpb::PutRequest put_request(const base::OrderId& id) {
+etcdserverpb::PutRequest put_request(const ids::OrderId& id) {
   static const size_t size = submit_request(id).ByteSizeLong();
   etcdserverpb::PutRequest request;
   request.set_key(id.value);
@@ -55,7 +55,7 @@ class EtcdCluster final : public Cluster {
 
   void write(size_t client, std::function<void(const absl::Status&)> done) override {
     leader_.for_client(client).call(
-        kPut, put_request(base::make_order_id(clock_, random_)),
+        kPut, put_request(ids::make_order_id(clock_, random_)),
         {.deadline = base::Deadline::after(clock_, kWriteTimeoutMs)},
         [done = std::move(done)](const absl::StatusOr<etcdserverpb::PutResponse>& reply) {
           done(reply.status());

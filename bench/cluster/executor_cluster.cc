@@ -1,6 +1,5 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "bench/cluster/cluster.h"
 #include "bench/cluster/connections.h"
@@ -8,6 +7,7 @@
 #include "bench/cluster/submit_request.h"
 #include "contracts/methods.h"
 #include "executor_client/client.h"
+#include "ids/ids.h"
 #include "platform/cluster_startup.h"
 #include "platform/os/ports.h"
 #include "platform/state/install_paths.h"
@@ -33,7 +33,7 @@ class ExecutorCluster final : public Cluster {
         leader_(leader, context) {}
 
   void write(size_t client, std::function<void(const absl::Status&)> done) override {
-    const executor::SubmitRequest request = submit_request(base::make_order_id(clock_, random_));
+    const executor::SubmitRequest request = submit_request(ids::make_order_id(clock_, random_));
     leader_.for_client(client).call(
         executor::kSubmit, request, {.deadline = base::Deadline::after(clock_, kWriteTimeoutMs)},
         [done = std::move(done)](const absl::StatusOr<executor::SubmitReply>& reply) {

@@ -27,7 +27,7 @@ contracts::executor::SubmitRequest make_template() {
 
 }  // namespace
 
-contracts::executor::SubmitRequest submit_request(const base::OrderId& id) {
+contracts::executor::SubmitRequest submit_request(const ids::OrderId& id) {
   static const auto& prototype = *new contracts::executor::SubmitRequest(make_template());
   contracts::executor::SubmitRequest request = prototype;
   request.set_order_id(id.value);

@@ -12,10 +12,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "bench/load/load_connection.h"
 #include "cli/demo/shop_client.h"
+#include "ids/ids.h"
 
 namespace bookstore::bench {
 namespace {
@@ -126,7 +126,7 @@ class LoadGenerator::Impl {
                                                : payment_method_body(shopper, book);
     return absl::StrCat("POST /v1/checkout HTTP/1.1\r\nHost: bookstore\r\n",
                         "Content-Type: application/json\r\nIdempotency-Key: bench-",
-                        base::make_ulid(clock_, identity_), "\r\nContent-Length: ", body.size(),
+                        ids::make_ulid(clock_, identity_), "\r\nContent-Length: ", body.size(),
                         "\r\n\r\n", body);
   }
 

@@ -6,7 +6,7 @@
 namespace bookstore::bench {
 namespace {
 
-absl::StatusOr<base::Money> quote_total(cli::ShopClient& shop, const std::string& book_id) {
+absl::StatusOr<money::Money> quote_total(cli::ShopClient& shop, const std::string& book_id) {
   const json::Object cart{
       {"items", json::Array{json::Object{{"book_id", book_id}, {"quantity", 1}}}},
       {"shipping_address", json::Object{{"country", "DE"}}},  // As in cli::make_shopper().
@@ -19,7 +19,7 @@ absl::StatusOr<base::Money> quote_total(cli::ShopClient& shop, const std::string
   if (response.status != 200 || minor == nullptr || !minor->is_int64())
     return absl::UnavailableError("no quote for standard delivery of " + book_id +
                                   " to Germany: " + response.body);
-  return base::Money{cli::text_at(quote, "/totals/grand/currency"), minor->get_int64()};
+  return money::Money{cli::text_at(quote, "/totals/grand/currency"), minor->get_int64()};
 }
 
 }  // namespace
@@ -28,7 +28,7 @@ absl::StatusOr<std::vector<QuotedBook>> quote_books(cli::ShopClient& shop,
                                                     const std::vector<std::string>& book_ids) {
   std::vector<QuotedBook> books;
   for (const std::string& id : book_ids) {
-    BOOKSTORE_ASSIGN_OR_RETURN(base::Money total, quote_total(shop, id));
+    BOOKSTORE_ASSIGN_OR_RETURN(money::Money total, quote_total(shop, id));
     books.push_back({id, std::move(total)});
   }
   return books;

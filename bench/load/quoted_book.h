@@ -4,15 +4,15 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "money/money.h"
 #include "cli/demo/shop_client.h"
+#include "money/money.h"
 
 namespace bookstore::bench {
 
 // A book with the total that a generated shopper pays for one copy, including delivery and tax.
 struct QuotedBook {
   std::string id;
-  base::Money total;
+  money::Money total;
 };
 
 // Sends POST /v1/quotes for each book. Returns the first error; any status but 200 is Unavailable.

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/text/byte_order_mark.h"
 #include "base/text/utf8.h"
+#include "ids/ids.h"
 #include "learning/list_metrics.h"
 
 namespace bookstore::bench {
@@ -39,7 +39,7 @@ bool read_grades(std::string_view text, std::map<std::string, int>& grades) {
   while (!text.empty()) {
     const std::string_view item = text.substr(0, text.find(' '));
     const size_t equals = item.find('=');
-    if (!base::valid_book_id(item.substr(0, equals)) || equals + 2 != item.size()) return false;
+    if (!ids::valid_book_id(item.substr(0, equals)) || equals + 2 != item.size()) return false;
     const char grade = item.back();
     if (grade < '1' || grade > '3') return false;
     grades[std::string(item.substr(0, equals))] = grade - '0';

@@ -10,10 +10,10 @@
 #include <thread>
 
 #include "base/clock.h"
-#include "ids/ids.h"
 #include "base/random.h"
 #include "cli/audit/audit.h"
 #include "cli/demo/shop_client.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "platform/os/ports.h"
 #include "platform/state/state_dir.h"
@@ -98,7 +98,7 @@ void place_orders(const platform::Endpoints& endpoints, Responses& responses) {
     const auto book = shop.pick_stocked_book();
     ASSERT_TRUE(book.ok()) << book.status();
     record(shop.checkout(cli::checkout_body(cli::make_shopper(clock, random), {*book, 1}),
-                         base::make_ulid(clock, random)),
+                         ids::make_ulid(clock, random)),
            responses);
     next += std::chrono::milliseconds(kOrderIntervalMs);  // Paces the load.
     std::this_thread::sleep_until(next);

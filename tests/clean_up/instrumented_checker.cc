@@ -50,8 +50,8 @@ void InstrumentedChecker::stop() {
 void InstrumentedChecker::start() {
   ++starts_;
   metrics_ = std::make_unique<telemetry::Registry>();
-  registry_ = std::make_unique<causality::OrderRegistry>(
-      causality::OrderRegistry::Config{.host = host_, .tombstone_ms = tombstone_ms_}, clock_);
+  registry_ = std::make_unique<checkers::OrderRegistry>(
+      checkers::OrderRegistry::Config{.host = host_, .tombstone_ms = tombstone_ms_}, clock_);
   server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = address_}, clock_,
                                           registry_.get());
   const auto serve = [this](const auto& method, bool init) {
@@ -90,9 +90,9 @@ void InstrumentedChecker::start() {
       break;
   }
   rpc::add_clean_up(*server_, *registry_, *metrics_,
-                    [this](const std::string& order_id, causality::Epoch epoch) {
+                    [this](const std::string& order_id, checkers::Epoch epoch) {
                       const std::lock_guard lock(mutex_);
-                      causality::Epoch& ended = ended_epochs_[order_id];
+                      checkers::Epoch& ended = ended_epochs_[order_id];
                       ended = std::max(ended, epoch);
                     });
   const auto port = server_->start();

@@ -45,7 +45,7 @@ class InstrumentedChecker {
 
   struct Remaining {
     size_t orders = 0, tombstones = 0;
-    causality::OrderRegistry::Counters counters;  // Since the last restart.
+    checkers::OrderRegistry::Counters counters;  // Since the last restart.
   };
   // Expires old entries and returns what remains in the registry.
   Remaining remaining();
@@ -61,13 +61,13 @@ class InstrumentedChecker {
   const base::Clock& clock_;
   std::string address_ = "127.0.0.1:0";
   std::unique_ptr<telemetry::Registry> metrics_;
-  std::unique_ptr<causality::OrderRegistry> registry_;
+  std::unique_ptr<checkers::OrderRegistry> registry_;
   std::unique_ptr<rpc::Server> server_;
   std::atomic<uint64_t> starts_{0};
   std::atomic<uint64_t> late_calls_{0};
   mutable std::mutex mutex_;  // Guards the members below.
   std::map<std::string, CallLogEntry> call_log_;
-  std::map<std::string, causality::Epoch> ended_epochs_;  // Highest ended epoch, by order id.
+  std::map<std::string, checkers::Epoch> ended_epochs_;  // Highest ended epoch, by order id.
 };
 
 }  // namespace bookstore::clean_up

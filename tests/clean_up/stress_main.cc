@@ -25,16 +25,16 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
-#include "crash/crash_point.h"
 #include "base/random.h"
 #include "base/status.h"
 #include "catalogue/store.h"
 #include "causality/shiviz.h"
 #include "checkout/runner.h"
-#include "keys/key_ring.h"
+#include "crash/crash_point.h"
 #include "crypto/secret.h"
 #include "executor_client/client.h"
 #include "instrumented_checker.h"
+#include "keys/key_ring.h"
 #include "lossy_proxy.h"
 #include "orders/history_compression.h"
 #include "orders/history_rows.h"
@@ -91,7 +91,7 @@ int orchestrate(const Options& options) {
   postgres::Pool pool({options.database, 12}, clock);
   orders::Store orders(pool);
   orders::HistoryWriter histories({}, pool);
-  const crypto::KeyRing key(crypto::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock);
+  const keys::KeyRing key(keys::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock);
   base::WorkerPool threads("checkout", kInFlight, kInFlight);
   rpc::Client verification({"verification", {addresses[0]}}, clock, random);
   rpc::Client fraud({"fraud", {addresses[1]}}, clock, random);
@@ -225,16 +225,16 @@ class StressTest {
   // Runs one orchestrator at a time, so that it must be the one that reaches the crash point.
   // Returns false if any point was not reached.
   bool crash_at_each_write() {
-    using enum base::DurableWrite;
+    using enum crash::DurableWrite;
     std::string folder = "/tmp/bookstore-clean-up-XXXXXX";
     BOOKSTORE_CHECK(mkdtemp(folder.data()) != nullptr, folder);
     setenv("BOOKSTORE_CRASH_FOLDER", folder.c_str(), 1);
     bool all_passed = true;
-    for (const base::DurableWrite write : {kCleanUpClaim, kFinalClock, kCleanedUp}) {
-      for (const base::CrashSide side : {base::CrashSide::kBefore, base::CrashSide::kAfter}) {
-        const std::string point = base::name_of({write, side});
-        std::filesystem::remove(base::CrashInjector::fired_file(folder, 1));
-        std::ofstream(base::CrashInjector::plan_file(folder)) << point << "\n";
+    for (const crash::DurableWrite write : {kCleanUpClaim, kFinalClock, kCleanedUp}) {
+      for (const crash::CrashSide side : {crash::CrashSide::kBefore, crash::CrashSide::kAfter}) {
+        const std::string point = crash::name_of({write, side});
+        std::filesystem::remove(crash::CrashInjector::fired_file(folder, 1));
+        std::ofstream(crash::CrashInjector::plan_file(folder)) << point << "\n";
         spawn(0);
         const bool crashed = wait_for_crash(children_[0]);
         std::printf("%-22s %s\n", point.c_str(), crashed ? "crashed" : "NOT REACHED");

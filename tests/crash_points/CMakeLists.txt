@@ -8,6 +8,6 @@ bookstore_test(NAME crash_point_table_test LABELS fast pure DEPS crash_point_cas
   SRCS table_test.cc)
 if(BOOKSTORE_CRASH_POINTS)
   bookstore_test(NAME crash_points_test LABELS crash-points database SERIAL TIMEOUT 3600
-    DEPS crash_point_cases integration_harness
+    DEPS crash_point_cases ids integration_harness
     SRCS crash_points_test.cc after_payment.cc crash_platform.cc operator.cc checkout_client.cc scenario_spec.cc)
 endif()

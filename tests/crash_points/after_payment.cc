@@ -117,7 +117,7 @@ void AfterPayment::wait_for_refund(const std::string& status) {
 
 void AfterPayment::post(const std::string& path, json::Object body) {
   body["version"] = std::stoll(query(kVersion));
-  const std::string key = base::make_ulid(processes_.clock(), processes_.random());
+  const std::string key = ids::make_ulid(processes_.clock(), processes_.random());
   int status = 0;
   wait_until(path.c_str(), [&] {
     status = admin_.post(path, json::write(body), key);

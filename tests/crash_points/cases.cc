@@ -9,9 +9,9 @@
 namespace bookstore::crash_points {
 namespace {
 
-using base::CrashPoint;
-using base::CrashSide;
-using base::DurableWrite;
+using crash::CrashPoint;
+using crash::CrashSide;
+using crash::DurableWrite;
 using enum Scenario;
 
 constexpr size_t kSliceCases = 14;
@@ -132,7 +132,7 @@ bool is_listed(const Case& test_case, std::string_view list) {
     const size_t comma = list.find(',');
     const std::string_view name = list.substr(0, comma);
     list.remove_prefix(comma == list.npos ? list.size() : comma + 1);
-    if (name == test_case.name() || name == base::name_of(test_case.point)) return true;
+    if (name == test_case.name() || name == crash::name_of(test_case.point)) return true;
   }
   return false;
 }
@@ -195,13 +195,13 @@ std::string_view name_of(Scenario scenario) {
 }
 
 std::string Case::name() const {
-  return base::name_of(point) + "/" + std::string(name_of(scenario));
+  return crash::name_of(point) + "/" + std::string(name_of(scenario));
 }
 
 std::string Case::plan() const {
   std::string text = "# " + name() + "\n";
-  for (const CrashPoint first : prerequisites) text += base::name_of(first) + "\n";
-  return text + base::name_of(point) + "\n";
+  for (const CrashPoint first : prerequisites) text += crash::name_of(first) + "\n";
+  return text + crash::name_of(point) + "\n";
 }
 
 std::vector<Case> all_cases() {

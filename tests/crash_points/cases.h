@@ -46,18 +46,19 @@ std::vector<Scenario> scenarios(Scenario first = Scenario::kCompleted,
 std::string_view name_of(Scenario scenario);
 // One crash point in one scenario.
 struct Case {
-  base::CrashPoint point;
+  crash::CrashPoint point;
   Scenario scenario;
-  std::vector<base::CrashPoint> prerequisites;  // Earlier crashes that are needed to reach `point`.
+  std::vector<crash::CrashPoint>
+      prerequisites;  // Earlier crashes that are needed to reach `point`.
 
   std::string name() const;  // For example "claim.before/completed".
-  std::string plan() const;  // The contents of the plan file for base::CrashInjector.
+  std::string plan() const;  // The contents of the plan file for crash::CrashInjector.
 };
 
 // Returns true for the clean-up writes, which this suite skips: they do not affect the result of an
 // order and they need all checkers. tests/clean_up covers them.
-constexpr bool is_clean_up_write(base::DurableWrite write) {
-  using enum base::DurableWrite;
+constexpr bool is_clean_up_write(crash::DurableWrite write) {
+  using enum crash::DurableWrite;
   return write == kCleanUpClaim || write == kFinalClock || write == kCleanedUp;
 }
 

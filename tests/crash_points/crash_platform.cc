@@ -59,12 +59,12 @@ absl::Status CrashPlatform::start() {
 
 void CrashPlatform::remove_markers() {
   for (size_t number = 1;; ++number) {
-    if (!std::filesystem::remove(base::CrashInjector::fired_file(folder_, number))) return;
+    if (!std::filesystem::remove(crash::CrashInjector::fired_file(folder_, number))) return;
   }
 }
 
 void CrashPlatform::disarm() {
-  std::filesystem::remove(base::CrashInjector::plan_file(folder_));
+  std::filesystem::remove(crash::CrashInjector::plan_file(folder_));
   remove_markers();
 }
 
@@ -73,12 +73,12 @@ void CrashPlatform::arm(const Case& test_case) {
   // Replaces the file atomically, because a process may read it at any time.
   const auto fresh = folder_ / "plan.new";
   std::ofstream(fresh) << test_case.plan();
-  std::filesystem::rename(fresh, base::CrashInjector::plan_file(folder_));
+  std::filesystem::rename(fresh, crash::CrashInjector::plan_file(folder_));
 }
 
 size_t CrashPlatform::fired() const {
   size_t count = 0;
-  while (std::filesystem::exists(base::CrashInjector::fired_file(folder_, count + 1))) ++count;
+  while (std::filesystem::exists(crash::CrashInjector::fired_file(folder_, count + 1))) ++count;
   return count;
 }
 

@@ -9,10 +9,10 @@
 #include <thread>
 
 #include "after_payment.h"
-#include "ids/ids.h"
 #include "checkout_client.h"
 #include "cli/audit/audit.h"
 #include "crash_platform.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "operator.h"
 #include "result_table.h"
@@ -122,7 +122,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   void run_challenge(CheckoutClient& client, const std::string& order_id) {
     if (spec_.challenge == ChallengeAction::kNone) return;
     // The page's calls could otherwise end the wait before an orchestrator has leased the order.
-    if (GetParam().point.write == base::DurableWrite::kPaymentLease && fired_ == 0) return;
+    if (GetParam().point.write == crash::DurableWrite::kPaymentLease && fired_ == 0) return;
     challenge_shown_ = challenge_shown_ || client.post(order_id, "payment") == "action_required";
     if (!challenge_shown_ || challenge_ended_) return;
     if (spec_.challenge == ChallengeAction::kAbandon) {
@@ -203,7 +203,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
           cli::make_shopper(processes().clock(), processes().random());
       received = describe(
           shop.checkout(cli::checkout_body(other_shopper, {integration::kPlenty.id, 1}),
-                        "other-" + base::make_ulid(processes().clock(), processes().random())));
+                        "other-" + ids::make_ulid(processes().clock(), processes().random())));
     }
     ASSERT_EQ(received, "503 no_leader");
   }
@@ -296,13 +296,13 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
 TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   const Case& test_case = GetParam();
   shopper_ = cli::make_shopper(processes().clock(), processes().random());
-  const std::string voucher = base::make_ulid(processes().clock(), processes().random());
+  const std::string voucher = ids::make_ulid(processes().clock(), processes().random());
   if (spec_.has_voucher) execute(kAddVoucher, {voucher, kVoucherMinor});
   const std::string valid_body = checkout_body(spec_, shopper_, voucher);
   if (!spec_.card.empty()) shopper_.card_number = spec_.card;
   CheckoutClient client(processes().endpoints(), processes().clock(),
                         checkout_body(spec_, shopper_, voucher),
-                        "crash-" + base::make_ulid(processes().clock(), processes().random()));
+                        "crash-" + ids::make_ulid(processes().clock(), processes().random()));
   const int exits_before = platform_->exits();
   expected_exits_ = static_cast<int>(test_case.prerequisites.size()) + 1;
   if (test_case.scenario == Scenario::kNoLeader) {

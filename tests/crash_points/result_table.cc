@@ -17,9 +17,9 @@ std::string render_table(const Results& ran) {
     line += "---|";
   }
   std::string text = header + "\n" + line + "\n";
-  for (const base::CrashPoint point : base::all_crash_points()) {
+  for (const crash::CrashPoint point : crash::all_crash_points()) {
     if (is_clean_up_write(point.write)) continue;
-    text += "| " + std::string(info(point.write).process) + " | " + base::name_of(point) + " |";
+    text += "| " + std::string(info(point.write).process) + " | " + crash::name_of(point) + " |";
     for (const Scenario scenario : scenarios()) {
       const auto result = results.find(Case{point, scenario, {}}.name());
       text += " " + (result == results.end() ? "–" : result->second) + " |";

@@ -19,17 +19,17 @@ std::set<std::string> names(const std::vector<Case>& cases) {
 
 TEST(CrashCases, CoverEveryRegisteredCrashPoint) {
   std::set<std::string> points;
-  for (const Case& test_case : all_cases()) points.insert(base::name_of(test_case.point));
-  for (const base::CrashPoint point : base::all_crash_points()) {
-    EXPECT_EQ(points.count(base::name_of(point)), is_clean_up_write(point.write) ? 0u : 1u)
-        << base::name_of(point);
+  for (const Case& test_case : all_cases()) points.insert(crash::name_of(test_case.point));
+  for (const crash::CrashPoint point : crash::all_crash_points()) {
+    EXPECT_EQ(points.count(crash::name_of(point)), is_clean_up_write(point.write) ? 0u : 1u)
+        << crash::name_of(point);
   }
   EXPECT_EQ(names(all_cases()).size(), all_cases().size()) << "duplicate case";
 }
 
 TEST(CrashCases, EveryPlanParses) {
   for (const Case& test_case : all_cases()) {
-    const auto plan = base::parse_crash_plan(test_case.plan());
+    const auto plan = crash::parse_crash_plan(test_case.plan());
     ASSERT_TRUE(plan.has_value()) << test_case.name();
     EXPECT_EQ(plan->size(), test_case.prerequisites.size() + 1);
     EXPECT_EQ(plan->back().point, test_case.point);
@@ -43,7 +43,7 @@ TEST(CrashCases, SliceCoversEveryProcessAndDependsOnSeed) {
   EXPECT_EQ(names(sample).size(), 12u);
   std::set<std::string_view> processes, expected;
   for (const Case& chosen : sample) processes.insert(info(chosen.point.write).process);
-  for (const auto& write : base::kDurableWrites) expected.insert(write.process);
+  for (const auto& write : crash::kDurableWrites) expected.insert(write.process);
   EXPECT_EQ(processes, expected);
   EXPECT_EQ(names(sample), names(slice(all, "4f0e9a", 12)));
   EXPECT_NE(names(sample), names(slice(all, "b71c22", 12)));

@@ -134,7 +134,7 @@ class Failover : public ::testing::Test {
     while (!stop.stop_requested()) {
       const std::string body =
           bench::payment_method_body(cli::make_shopper(clock(), random), book_);
-      const std::string key = base::make_ulid(clock(), random);
+      const std::string key = ids::make_ulid(clock(), random);
       for (bool accepted = false; !accepted;) {
         const base::SteadyMs sent_ms = clock().steady_ms();
         const auto response = shop.checkout(body, key);

@@ -13,7 +13,7 @@
 #include "validation/customer.h"
 #include "validation/postal_code.h"
 
-using namespace bookstore::transaction_verification;
+using namespace bookstore::validation;
 
 namespace {
 

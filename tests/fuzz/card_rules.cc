@@ -11,8 +11,8 @@
 
 namespace {
 
-using bookstore::transaction_verification::Card;
-using bookstore::transaction_verification::CardVerdict;
+using bookstore::validation::Card;
+using bookstore::validation::CardVerdict;
 
 // The first 12 bytes of the input supply these fields. The card number follows up to a NUL byte,
 // and the rest is the holder name.
@@ -58,8 +58,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     number_failed |= verdict.errors[i].pointer == "/card/number";
   }
   if (!number_failed) {
-    const auto* range = bookstore::transaction_verification::find_iin_range(number);
-    const bool luhn = bookstore::transaction_verification::luhn_valid(number);
+    const auto* range = bookstore::validation::find_iin_range(number);
+    const bool luhn = bookstore::validation::luhn_valid(number);
     FUZZ_EXPECT(number.size() >= 12 && number.size() <= 19);
     FUZZ_EXPECT(range != nullptr ? range->allows_length(number.size()) : luhn);
     FUZZ_EXPECT(range == nullptr || !range->brand->luhn || luhn);

@@ -25,7 +25,7 @@ void check_invariants(const CheckoutRequest& request) {
   FUZZ_EXPECT(!request.items.empty() && request.items.size() <= 100);
   for (const Item& item : request.items) {
     FUZZ_EXPECT(item.quantity >= 1 && item.quantity <= 99);
-    FUZZ_EXPECT(base::valid_book_id(item.book_id));
+    FUZZ_EXPECT(ids::valid_book_id(item.book_id));
   }
   FUZZ_EXPECT(!request.card.number.empty() &&
               request.card.number.find_first_not_of("0123456789") == std::string::npos);

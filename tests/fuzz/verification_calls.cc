@@ -32,7 +32,7 @@ struct Harness {
   base::SystemClock clock;
   base::SystemRandom random;
   telemetry::Registry metrics;
-  causality::OrderRegistry registry{{.host = "verification", .orders_max = 1'000}, clock};
+  checkers::OrderRegistry registry{{.host = "verification", .orders_max = 1'000}, clock};
   transaction_verification::Service service{{.orders_max = 1'000}, clock, metrics};
   rpc::Server server{{.listen = "127.0.0.1:0"}, clock, &registry};
   std::optional<rpc::Client> client;

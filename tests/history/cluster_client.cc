@@ -11,10 +11,10 @@ constexpr base::DurationMs kCallTimeoutMs = 1'000;
 
 // Circuit breakers never open, because a member that has just restarted is the most useful one to
 // test.
-const resilience::ActivePolicy& policy_without_breakers() {
-  static const resilience::ActivePolicy policies([] {
-    resilience::FailurePolicy policy;
-    for (const resilience::TrafficClass traffic_class : resilience::kTrafficClasses)
+const failure_policy::ActivePolicy& policy_without_breakers() {
+  static const failure_policy::ActivePolicy policies([] {
+    failure_policy::FailurePolicy policy;
+    for (const failure_policy::TrafficClass traffic_class : failure_policy::kTrafficClasses)
       policy.calls[{"executor", traffic_class}].breaker.mode =
           resilience::CircuitBreaker::Mode::kObserving;
     return policy;

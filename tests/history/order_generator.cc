@@ -22,7 +22,7 @@ std::string random_key(base::Random& random) {
 orders::Claim claim_of(const cli::Shopper& shopper, const std::string& book_id,
                        const base::Clock& clock, base::Random& random) {
   orders::Claim claim;
-  claim.order_id = base::make_order_id(clock, random);
+  claim.order_id = ids::make_order_id(clock, random);
   claim.key_hash = random_key(random);
   claim.fingerprint = random_key(random);
   claim.customer_key = random_key(random);

@@ -77,7 +77,7 @@ class DamagedRows : public ::testing::Test {
   }
 
   static base::Deadline deadline() { return base::Deadline::after(platform_->clock(), 60'000); }
-  static std::string new_ulid() { return base::make_ulid(platform_->clock(), platform_->random()); }
+  static std::string new_ulid() { return ids::make_ulid(platform_->clock(), platform_->random()); }
   static std::string new_key() { return "it-" + new_ulid(); }
   static std::string new_body(int64_t copies) {
     return cli::checkout_body(cli::make_shopper(platform_->clock(), platform_->random()),

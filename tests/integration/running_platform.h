@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/file.h"
-#include "ids/ids.h"
 #include "cli/audit/causality_check.h"
 #include "cli/demo/shop_client.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "test_platform.h"
 
@@ -84,7 +84,7 @@ class RunningPlatform : public ::testing::Test {
     return cli::make_shopper(platform_->clock(), platform_->random());
   }
   static std::string new_key() {
-    return "it-" + base::make_ulid(platform_->clock(), platform_->random());
+    return "it-" + ids::make_ulid(platform_->clock(), platform_->random());
   }
   static base::Deadline within(base::DurationMs duration_ms) {
     return base::Deadline::after(platform_->clock(), duration_ms);

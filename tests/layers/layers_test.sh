@@ -44,5 +44,31 @@ expect_error "of 'high', which 'low' does not link" '"../../../services/high/par
 expect_error "of 'low', which 'high' does not link" "$own" "$own" 'LAYER 1'
 expect_error "which no library lists in HDRS" "$own" '"low/unlisted.h"' "$allowed"
 expect_error "src/ may not include that folder" "$own" '"tests/fakes/clock.h"' "$allowed"
-expect_error "may not link low" "$own" "$own" 'LAYER 0 DEPS low'
 expect_error "'pq' may be linked in low only" "$own" "$own" "$allowed EXTERNAL pq"
+
+# expect_link MESSAGE FOLDER LAYER DEPENDENCY_FOLDER
+# The dependency is in layer 1. An empty MESSAGE means that the link is allowed.
+expect_link() {
+  cat >"$project/CMakeLists.txt" <<CMAKE
+cmake_minimum_required(VERSION 3.25)
+project(layers_test LANGUAGES CXX)
+include("$PWD/cmake/layers.cmake")
+add_subdirectory($4/used)
+add_subdirectory($2/user)
+CMAKE
+  mkdir -p "$project/$4/used" "$project/$2/user"
+  echo "bookstore_library(NAME used LAYER 1)" >"$project/$4/used/CMakeLists.txt"
+  echo "bookstore_library(NAME user LAYER $3 DEPS used)" >"$project/$2/user/CMakeLists.txt"
+  if [[ -z $1 ]]; then configure "$own" "$own" ''; else expect_error "$1" "$own" "$own" ''; fi
+}
+
+expect_link "" src/lib 2 src/lib
+expect_link "may only link lower layers" src/lib 1 src/lib
+expect_link "may only link lower layers" src/shop/ordering 1 src/shop/catalogue
+expect_link "is in none of the groups" src/other 2 src/lib
+lower=src/lib
+for higher in src/common src/shop/ordering src/services src/tools; do
+  expect_link "" "$higher" 0 "$lower"
+  expect_link "may not link a higher group" "$lower" 2 "$higher"
+  lower=$higher
+done

@@ -9,11 +9,11 @@
 namespace bookstore::models {
 namespace {
 
-using causality::Epoch;
 using causality::History;
-using causality::OrderLifecycle;
-using causality::Phase;
 using causality::VectorClock;
+using checkers::Epoch;
+using checkers::OrderLifecycle;
+using checkers::Phase;
 using checkout::CleanupProtocol;
 using Model = CleanupModel;
 using State = Model::State;

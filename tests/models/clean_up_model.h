@@ -9,7 +9,7 @@
 
 // Model of the cleanup protocol (docs/adr/0023) for one order. It has up to two validation
 // attempts, checkers that crash, up to two orchestrators that run the cleanup, and a network that
-// drops, duplicates, reorders and indefinitely delays messages. causality::OrderLifecycle and
+// drops, duplicates, reorders and indefinitely delays messages. checkers::OrderLifecycle and
 // checkout::CleanupProtocol are the production code; the order row, the network and time are
 // modelled by hand.
 namespace bookstore::models {
@@ -50,7 +50,7 @@ class CleanupModel {
 
   // One checker.
   struct Service {
-    causality::OrderLifecycle lifecycle;
+    checkers::OrderLifecycle lifecycle;
     std::string clock;             // The encoded clock of its history.
     std::vector<uint8_t> running;  // Attempt numbers of the calls in flight.
     int8_t expires = 0;            // The tick at which the tombstone expires.

@@ -89,7 +89,7 @@ void Executor::send(State& state, int number, const order_executor::BatchRequest
   free->status = SlotStatus::kSent;
   free->participant = static_cast<uint8_t>(batch.participant);
   free->call = static_cast<uint8_t>(batch.call);
-  for (const base::OrderId& id : batch.ids) {
+  for (const ids::OrderId& id : batch.ids) {
     free->orders |= static_cast<uint8_t>(1u << order_number(id));
   }
 }
@@ -104,7 +104,7 @@ void Executor::propose(State& state, int number, const Command& command) {
   if (scope_.mutant == Mutant::kPrepareBeforeBegin && begin != nullptr) {
     CallSlot early;
     early.participant = static_cast<uint8_t>(Participant::kInventory);
-    for (const base::OrderId& id : begin->ids) {
+    for (const ids::OrderId& id : begin->ids) {
       early.orders |= static_cast<uint8_t>(1u << order_number(id));
     }
     add_late(state, number, early);
@@ -322,7 +322,7 @@ void Executor::lose_call(State& state, int number, CallSlot& slot) {
 void Executor::deliver_results(State& state, int number, CallSlot& slot) {
   const auto batch = make_batch(slot.participant, slot.call, slot.orders);
   std::vector<order_executor::ParticipantResult> results;
-  for (const base::OrderId& id : batch.ids) {
+  for (const ids::OrderId& id : batch.ids) {
     const auto order = static_cast<size_t>(order_number(id));
     results.push_back(
         {id, static_cast<ParticipantState>(slot.results[order]), reasons_[slot.reasons[order]]});

@@ -13,7 +13,7 @@ namespace {
 using payment::IntentCall;
 using payment::IntentResponse;
 
-const base::Money kAmount{"EUR", 500};
+const money::Money kAmount{"EUR", 500};
 
 // Returns the recorded responses in order and records the first call that has none.
 class RecordedProvider : public payment::Provider {

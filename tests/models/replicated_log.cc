@@ -12,12 +12,12 @@ using order_executor::Command;
 using order_executor::Entry;
 using order_executor::OrderStateMachine;
 
-bool decides(const Entry& entry, const base::OrderId& id) {
+bool decides(const Entry& entry, const ids::OrderId& id) {
   const auto* decide = std::get_if<order_executor::Decide>(&entry.command);
   return decide != nullptr && decide->id == id;
 }
 
-bool begins(const Entry& entry, const base::OrderId& id) {
+bool begins(const Entry& entry, const ids::OrderId& id) {
   const auto* begin = std::get_if<order_executor::Begin>(&entry.command);
   return begin != nullptr &&
          std::find(begin->ids.begin(), begin->ids.end(), id) != begin->ids.end();
@@ -79,7 +79,7 @@ void ReplicatedLog::compute_shape(Node& node) {
   shape.varint(state_machine.dispatched());
   node.times.push_back(static_cast<int16_t>(state_machine.time_ms()));
   for (int number = 0; number < kOrdersMax; ++number) {
-    const base::OrderId& id = order_id(number);
+    const ids::OrderId& id = order_id(number);
     const auto known = state_machine.find(id);
     shape.u8(known.has_value());
     if (!known) continue;
@@ -98,7 +98,7 @@ void ReplicatedLog::compute_shape(Node& node) {
   node.shape = shapes_.intern(shape.bytes(), [] { return char{}; });
 }
 
-OrderStateMachine ReplicatedLog::rewritten(uint32_t log, const base::OrderId& id,
+OrderStateMachine ReplicatedLog::rewritten(uint32_t log, const ids::OrderId& id,
                                            const Command* replacement) {
   std::vector<const Node*> history;
   for (uint32_t at = log;; at = nodes_[at]->parent) {

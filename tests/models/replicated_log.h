@@ -56,7 +56,7 @@ class ReplicatedLog {
   void compute_shape(Node& node);
   // For mutants: replays `log` with the Decide of order `id` replaced by `replacement`, or, if that
   // is null, without the order's Begin.
-  order_executor::OrderStateMachine rewritten(uint32_t log, const base::OrderId& id,
+  order_executor::OrderStateMachine rewritten(uint32_t log, const ids::OrderId& id,
                                               const order_executor::Command* replacement);
   void mutate(uint32_t log, Node& node, order_executor::Entry& entry);
 

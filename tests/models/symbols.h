@@ -11,12 +11,12 @@
 namespace bookstore::models {
 
 // Convert between the model's order numbers and order ids. Ids sort in the order of their numbers.
-inline const base::OrderId& order_id(int order) {
-  static const std::array<base::OrderId, kOrdersMax> kIds = {
-      base::OrderId{"order-0"}, base::OrderId{"order-1"}, base::OrderId{"order-2"}};
+inline const ids::OrderId& order_id(int order) {
+  static const std::array<ids::OrderId, kOrdersMax> kIds = {
+      ids::OrderId{"order-0"}, ids::OrderId{"order-1"}, ids::OrderId{"order-2"}};
   return kIds[static_cast<size_t>(order)];
 }
-inline int order_number(const base::OrderId& id) {
+inline int order_number(const ids::OrderId& id) {
   return id.value.back() - '0';
 }
 

@@ -11,23 +11,23 @@ constexpr uint64_t kCancelTolerance = 3;
 
 }  // namespace
 
-void DispatchChecker::enqueue(const base::OrderId& id, order_executor::ShippingClass shipping_class,
+void DispatchChecker::enqueue(const ids::OrderId& id, order_executor::ShippingClass shipping_class,
                               uint64_t index, base::WallMs time_ms) {
   const auto offset_ms = queue_.class_offset_ms[static_cast<size_t>(shipping_class)];
   waiting_[id] = {time_ms + offset_ms, index};
 }
 
-std::string DispatchChecker::begin(const std::vector<base::OrderId>& ids, uint64_t index) {
+std::string DispatchChecker::begin(const std::vector<ids::OrderId>& ids, uint64_t index) {
   std::vector<SortKey> sort_keys;
-  for (const base::OrderId& id : ids) {
+  for (const ids::OrderId& id : ids) {
     if (const auto found = waiting_.find(id); found != waiting_.end()) {
       sort_keys.push_back(found->second);
       waiting_.erase(found);
     }
   }
   begun_ += ids.size();
-  const std::pair<const base::OrderId, SortKey>* next = nullptr;
-  const std::pair<const base::OrderId, SortKey>* oldest = nullptr;
+  const std::pair<const ids::OrderId, SortKey>* next = nullptr;
+  const std::pair<const ids::OrderId, SortKey>* oldest = nullptr;
   for (const auto& waiting : waiting_) {
     if (waiting.second.index > chosen_at_) continue;
     if (next == nullptr || waiting.second < next->second) next = &waiting;

@@ -20,11 +20,11 @@ class DispatchChecker {
   DispatchChecker(const order_executor::Configure& queue, uint64_t applied)
       : queue_(queue), chosen_at_(applied) {}
 
-  void enqueue(const base::OrderId& id, order_executor::ShippingClass shipping_class,
-               uint64_t index, base::WallMs time_ms);
-  void remove(const base::OrderId& id) { waiting_.erase(id); }
+  void enqueue(const ids::OrderId& id, order_executor::ShippingClass shipping_class, uint64_t index,
+               base::WallMs time_ms);
+  void remove(const ids::OrderId& id) { waiting_.erase(id); }
   // Checks the Begin entry at `index`. Returns the violation, or an empty string.
-  std::string begin(const std::vector<base::OrderId>& ids, uint64_t index);
+  std::string begin(const std::vector<ids::OrderId>& ids, uint64_t index);
 
  private:
   struct SortKey {
@@ -34,11 +34,11 @@ class DispatchChecker {
   };
 
   order_executor::Configure queue_;
-  std::map<base::OrderId, SortKey> waiting_;
+  std::map<ids::OrderId, SortKey> waiting_;
   uint64_t chosen_at_;  // Orders enqueued up to this index are eligible.
   uint64_t begun_ = 0;
   uint64_t begun_for_age_ = 0;
-  base::OrderId oldest_;
+  ids::OrderId oldest_;
   uint64_t begun_before_oldest_ = 0;
 };
 

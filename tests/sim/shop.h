@@ -92,7 +92,7 @@ class ShopSimulation {
     uint64_t started_us = 0;
     uint64_t paused_until_us = 0;
     std::map<raft::NodeId, raft::NodeId> routes;  // The address of each member id.
-    std::map<base::OrderId, Transition> unprojected;
+    std::map<ids::OrderId, Transition> unprojected;
     bool projecting = false;
     bool has_replaced_log = false;
     std::unique_ptr<const order_executor::RaftStorage::Write> write;  // In flight.
@@ -197,7 +197,7 @@ class ShopSimulation {
   base::WallMs wall_ms() const { return kShopStartTimeMs + now_ms(); }
   Node& intruder() { return nodes_.at(size_ + 1); }
   Node& random_member() { return nodes_.at(1 + random_.below(size_)); }
-  cluster_record::OrderRow& row_of(const base::OrderId& id) { return database_.orders.at(id).row; }
+  cluster_record::OrderRow& row_of(const ids::OrderId& id) { return database_.orders.at(id).row; }
   static Conditions draw(base::Random& random);
 
   Member::Config config_of(const Node& node) const;
@@ -236,7 +236,7 @@ class ShopSimulation {
   void on_record(Node& node, const cluster_record::Record& record);
   void queue_projection(Node& node, const Transition& transition);
   void project(Node& node);
-  bool write_row(const base::OrderId& id, orders::State state, const std::string& reason,
+  bool write_row(const ids::OrderId& id, orders::State state, const std::string& reason,
                  uint64_t index);
   void watch_checkout();
   void fence_cluster(const std::string& reason);
@@ -260,15 +260,15 @@ class ShopSimulation {
 
   // shop_clients.cc
   void generate_orders();
-  base::OrderId create_order(const char* card_token);
-  void submit(const base::OrderId& id);
-  void deliver(const base::OrderId& id, bool records_result);
+  ids::OrderId create_order(const char* card_token);
+  void submit(const ids::OrderId& id);
+  void deliver(const ids::OrderId& id, bool records_result);
   void on_submit_result(uint64_t term, const order_executor::Submit& order,
                         const Replica::Submitted& result, bool records_result);
-  void extend_deadline(const base::OrderId& id);
-  void cancel(const base::OrderId& id);
+  void extend_deadline(const ids::OrderId& id);
+  void cancel(const ids::OrderId& id);
   void run_operator();
-  void administer(Replica::Planner plan, const base::OrderId& id);
+  void administer(Replica::Planner plan, const ids::OrderId& id);
   Node& pick_node();  // Usually returns the leader, otherwise a random node.
 
   // shop_calls.cc
@@ -292,7 +292,7 @@ class ShopSimulation {
   void check_call(const Node& node, const order_executor::OutgoingCall& call);
   void check_fencing(const order_executor::OutgoingCall& call, uint64_t newest_fence,
                      const Results& results);
-  void check_order(const base::OrderId& id, orders::State state, const std::string& reason);
+  void check_order(const ids::OrderId& id, orders::State state, const std::string& reason);
   // Describes the first unfinished item, or returns an empty string if the system is quiescent.
   std::string unfinished() const;
   void check_final_state();
@@ -315,7 +315,7 @@ class ShopSimulation {
   uint64_t sequence_ = 0;
   uint64_t now_us_ = 0;
   bool healed_ = false;
-  std::map<base::OrderId, Purchase> purchases_;
+  std::map<ids::OrderId, Purchase> purchases_;
   std::map<uint64_t, uint64_t> states_;  // State hashes by applied index.
   uint64_t admin_requests_ = 0;
   uint64_t newest_leader_term_ = 0;

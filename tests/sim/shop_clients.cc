@@ -23,9 +23,9 @@ void ShopSimulation::generate_orders() {
   for (uint64_t i = 0; i < orders; ++i) create_order(kTokens[random_.below(std::size(kTokens))]);
 }
 
-base::OrderId ShopSimulation::create_order(const char* card_token) {
+ids::OrderId ShopSimulation::create_order(const char* card_token) {
   constexpr const char* kBooks[] = {"rare", "common", "common", "common"};
-  const base::OrderId id{absl::StrCat("order-", purchases_.size() + 1)};
+  const ids::OrderId id{absl::StrCat("order-", purchases_.size() + 1)};
   Submit order{id, {}, {"EUR", 500}, card_token};
   const auto quantity = static_cast<uint32_t>(1 + random_.below(2));
   order.lines.push_back({kBooks[random_.below(std::size(kBooks))], quantity});
@@ -49,14 +49,14 @@ base::OrderId ShopSimulation::create_order(const char* card_token) {
 }
 
 // Stores a new accept_before in the row. It is computed from the cluster time (T1).
-void ShopSimulation::extend_deadline(const base::OrderId& id) {
+void ShopSimulation::extend_deadline(const ids::OrderId& id) {
   purchases_.at(id).submit.accept_before_ms = database_.orders.at(id).accept_before_ms =
       wall_ms() + cluster_time_ahead_ms_ + kAcceptMs;
 }
 
 // Submits the order, and resends it every 500 ms until it has a result. After the lease, a takeover
 // resends it for as long as its row is `submitting` (S6).
-void ShopSimulation::submit(const base::OrderId& id) {
+void ShopSimulation::submit(const ids::OrderId& id) {
   Purchase& purchase = purchases_.at(id);
   if (row_of(id).state != orders::State::kSubmitting) {
     if (purchase.result == ShopperResult::kNone) purchase.result = ShopperResult::kAccepted;
@@ -68,7 +68,7 @@ void ShopSimulation::submit(const base::OrderId& id) {
     deliver(id, taken_over);
 }
 
-void ShopSimulation::deliver(const base::OrderId& id, bool records_result) {
+void ShopSimulation::deliver(const ids::OrderId& id, bool records_result) {
   const Purchase& purchase = purchases_.at(id);
   const bool ended = orders::terminal(row_of(id).state) ||
                      (purchase.latest && orders::terminal(purchase.latest->state));
@@ -121,7 +121,7 @@ void ShopSimulation::on_submit_result(uint64_t term, const Submit& order,
   row_of(order.id).state = orders::State::kRejected;
 }
 
-void ShopSimulation::cancel(const base::OrderId& id) {
+void ShopSimulation::cancel(const ids::OrderId& id) {
   ++admin_requests_;
   Node& node = pick_node();
   schedule(node, random_up_to(5 * kMs), [this, &node, id] {
@@ -151,7 +151,7 @@ void ShopSimulation::run_operator() {
   }
 }
 
-void ShopSimulation::administer(Replica::Planner plan, const base::OrderId& id) {
+void ShopSimulation::administer(Replica::Planner plan, const ids::OrderId& id) {
   ++admin_requests_;
   Node& node = pick_node();
   schedule(node, random_up_to(5 * kMs), [this, &node, plan, id] {

@@ -125,7 +125,7 @@ void ShopSimulation::project(Node& node) {
 }
 
 // Updates a row as orders::Store::project() does. Returns false if the transition is illegal.
-bool ShopSimulation::write_row(const base::OrderId& id, orders::State state,
+bool ShopSimulation::write_row(const ids::OrderId& id, orders::State state,
                                const std::string& reason, uint64_t index) {
   cluster_record::OrderRow& row = row_of(id);
   Purchase& purchase = purchases_.at(id);

@@ -112,7 +112,7 @@ void ShopSimulation::expect_progress(const char* condition, uint64_t timeout_us,
   };
   trace_.note(condition);
   const uint64_t first_term = highest_term();
-  std::vector<base::OrderId> placed;
+  std::vector<ids::OrderId> placed;
   uint64_t next_order_us = 0;
   const bool finished = run_until(timeout_us, [&] {
     if (now_us_ >= next_order_us && placed.size() < 2) {

@@ -152,7 +152,7 @@ void ShopSimulation::check_dispatch_order(Node& node, const std::vector<Transiti
     }
     if (order.to == State::kCanceled) node.dispatch_checker->remove(order.id);
     if (order.to != State::kExecuting || order.from != State::kAccepted) continue;
-    std::vector<base::OrderId> begun = {order.id};
+    std::vector<ids::OrderId> begun = {order.id};
     while (i + 1 < transitions.size() && transitions[i + 1].index == order.index) {
       begun.push_back(transitions[++i].id);
     }
@@ -188,7 +188,7 @@ void ShopSimulation::check_fencing(const order_executor::OutgoingCall& call, uin
 
 // Checks that inventory and the provider are consistent with the order's state at the time of the
 // transition.
-void ShopSimulation::check_order(const base::OrderId& id, State state, const std::string& reason) {
+void ShopSimulation::check_order(const ids::OrderId& id, State state, const std::string& reason) {
   const inventory::State held = participants_.inventory_state(id);
   const auto [authorised, captured, voided] = participants_.effects(id);
   bool consistent = true;

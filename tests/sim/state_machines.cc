@@ -68,7 +68,7 @@ class OrderStateMachineAdapter final : public HashedStateMachine {
 
 order_executor::Command random_command(uint64_t number, base::Random& random) {
   using namespace order_executor;
-  const base::OrderId id{
+  const ids::OrderId id{
       absl::StrCat("order-", number - random.below(std::min<uint64_t>(number, 8)))};
   switch (random.below(12)) {
     case 0:

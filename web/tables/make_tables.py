@@ -8,8 +8,8 @@ import re
 import sys
 
 WEB = pathlib.Path(__file__).resolve().parent.parent
-RULES = WEB.parent / "src" / "services" / "transaction_verification"
-CURRENCIES = WEB.parent / "src" / "lib" / "base" / "currency.cc"
+RULES = WEB.parent / "src" / "common" / "validation"
+CURRENCIES = WEB.parent / "src" / "common" / "money" / "currency.cc"
 MAX_OPTIONAL_REGIONS = 10
 DEFAULT_FORM = "line1 / postal_code city"
 FIELDS = ("line1", "line2", "city", "region", "postal_code")

@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 
 // BlockQueue is a FIFO queue with random access that allocates in blocks of `kBlock` elements.
 // Tombstones uses it so that long-lived records are not interleaved with short-lived allocations,
@@ -42,4 +42,4 @@ class BlockQueue {
   size_t begin_ = 0, end_ = 0;  // Offsets from the start of the first block.
 };
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

@@ -6,7 +6,7 @@
 
 #include "base/random.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 // Uses blocks of three elements, so that blocks are frequently allocated, emptied and reused.
@@ -37,4 +37,4 @@ TEST(BlockQueue, MatchesDequeUnderRandomOperations) {
 }
 
 }  // namespace
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

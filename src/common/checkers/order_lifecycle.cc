@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 
 OrderLifecycle::InitResult OrderLifecycle::init(Epoch epoch_in, const InitTimes& times) {
   if (times.issued_at_ms < times.started_at_ms ||
@@ -37,8 +37,9 @@ void OrderLifecycle::end(Epoch epoch_in) {
   --running;
 }
 
-OrderLifecycle::SealResult OrderLifecycle::seal(uint32_t attempt, const VectorClock& incoming,
-                                                History* history) {
+OrderLifecycle::SealResult OrderLifecycle::seal(uint32_t attempt,
+                                                const causality::VectorClock& incoming,
+                                                causality::History* history) {
   if (phase == Phase::kUnknown) {
     make_tombstone(attempt);
     return SealResult::kUnknown;
@@ -60,8 +61,9 @@ OrderLifecycle::SealResult OrderLifecycle::seal(uint32_t attempt, const VectorCl
   return SealResult::kSealed;
 }
 
-OrderLifecycle::ClearResult OrderLifecycle::clear(uint32_t attempt, const VectorClock& final,
-                                                  const History* history) {
+OrderLifecycle::ClearResult OrderLifecycle::clear(uint32_t attempt,
+                                                  const causality::VectorClock& final,
+                                                  const causality::History* history) {
   if (phase == Phase::kUnknown) {
     make_tombstone(attempt);
     return ClearResult::kUnknown;
@@ -80,4 +82,4 @@ void OrderLifecycle::make_tombstone(uint32_t attempt) {
   highest = until;
 }
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

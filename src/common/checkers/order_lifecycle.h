@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "causality/history.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 
 // Epoch identifies one run of an order's checks at a checker (the verification, fraud or
 // suggestions service). Epochs are ordered by attempt, then by restart.
@@ -78,11 +78,13 @@ struct OrderLifecycle {
   // Seals every epoch up to and including `attempt`. The first successful call records "recv Seal"
   // and its reply in `history`; repeated calls leave it unchanged. `history` may be null unless
   // has_state().
-  SealResult seal(uint32_t attempt, const VectorClock& incoming, History* history);
+  SealResult seal(uint32_t attempt, const causality::VectorClock& incoming,
+                  causality::History* history);
   // Replaces the state of every epoch up to and including `attempt` with a tombstone, without
   // recording an event. `final` is the order's vector clock after the clean-up has collected all
   // events. Returns kConflict if calls are running or the history has an event that `final` lacks.
-  ClearResult clear(uint32_t attempt, const VectorClock& final, const History* history);
+  ClearResult clear(uint32_t attempt, const causality::VectorClock& final,
+                    const causality::History* history);
 
   bool has_state() const { return phase == Phase::kActive || phase == Phase::kSealed; }
 
@@ -96,4 +98,4 @@ struct OrderLifecycle {
   void make_tombstone(uint32_t attempt);
 };
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

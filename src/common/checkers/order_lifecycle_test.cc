@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 using InitResult = OrderLifecycle::InitResult;
@@ -19,12 +19,12 @@ class OrderLifecycleTest : public ::testing::Test {
   }
   static OrderLifecycle::InitTimes now() { return {1'000, 1'000, 0, 60'000}; }
   SealResult seal(uint32_t attempt) { return lifecycle_.seal(attempt, {}, &history_); }
-  ClearResult clear(uint32_t attempt, const VectorClock& final) {
+  ClearResult clear(uint32_t attempt, const causality::VectorClock& final) {
     return lifecycle_.clear(attempt, final, &history_);
   }
 
   OrderLifecycle lifecycle_;
-  History history_{"fraud"};
+  causality::History history_{"fraud"};
 };
 
 TEST_F(OrderLifecycleTest, TransitionsFromActiveToSealedToTombstone) {
@@ -51,16 +51,16 @@ TEST_F(OrderLifecycleTest, SealWaitsForRunningCallsAndRejectsNewOnes) {
 TEST_F(OrderLifecycleTest, RepeatedSealDoesNotTick) {
   init({1, 0});
   ASSERT_EQ(seal(1), SealResult::kSealed);
-  const VectorClock before = history_.clock();
+  const causality::VectorClock before = history_.clock();
   ASSERT_EQ(seal(1), SealResult::kSealed);
   EXPECT_EQ(history_.clock(), before);
 }
 
 TEST_F(OrderLifecycleTest, ClearWithStaleClockConflictsWithoutTicking) {
   init({1, 0});
-  const VectorClock early = history_.clock();
+  const causality::VectorClock early = history_.clock();
   ASSERT_EQ(seal(1), SealResult::kSealed);
-  const VectorClock local = history_.clock();
+  const causality::VectorClock local = history_.clock();
   EXPECT_EQ(clear(1, early), ClearResult::kConflict);
   EXPECT_EQ(history_.clock(), local);
   EXPECT_EQ(clear(1, local), ClearResult::kCleared);
@@ -101,4 +101,4 @@ TEST_F(OrderLifecycleTest, RejectsInitIssuedBeforeProcessStartOrTooLongAgo) {
 }
 
 }  // namespace
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

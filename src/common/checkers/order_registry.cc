@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 // A restart within an attempt starts with a new counter, so it needs its own host name in the
@@ -90,7 +90,7 @@ absl::StatusOr<OrderRegistry::Call> OrderRegistry::init(const std::string& order
                                                         base::WallMs issued_at_ms) {
   DroppedList dropped;
   absl::Status error;
-  std::shared_ptr<Recorder> recorder;
+  std::shared_ptr<causality::Recorder> recorder;
   {
     const std::lock_guard lock(mutex_);
     expire_locked(dropped);
@@ -118,7 +118,7 @@ absl::StatusOr<OrderRegistry::Call> OrderRegistry::init(const std::string& order
       ++counters_.full;
       error = capacity_error(states_.size() + tombstones_.size());
     } else {
-      recorder = std::make_shared<Recorder>(host_of(config_.host, epoch));
+      recorder = std::make_shared<causality::Recorder>(host_of(config_.host, epoch));
       if (found != states_.end()) {
         dropped.push_back({order_id, found->second.lifecycle.epoch});
         by_age_.erase(found->second.position);
@@ -162,7 +162,7 @@ void OrderRegistry::end(const std::string& order_id, Epoch epoch) {
 
 absl::StatusOr<OrderRegistry::Sealed> OrderRegistry::seal(const std::string& order_id,
                                                           uint32_t attempt,
-                                                          const VectorClock& incoming) {
+                                                          const causality::VectorClock& incoming) {
   DroppedList dropped;
   Sealed sealed;
   absl::Status error;
@@ -180,8 +180,8 @@ absl::StatusOr<OrderRegistry::Sealed> OrderRegistry::seal(const std::string& ord
       // The sealed attempt never reached this checker. As its Init would have done, discard the
       // earlier attempt's events, whose counters collide with those of the sealed attempt.
       if (before != Phase::kSealed && state.lifecycle.epoch.attempt < attempt)
-        state.recorder = std::make_shared<Recorder>(state.recorder->host());
-      state.recorder->locked([&](History& history) {
+        state.recorder = std::make_shared<causality::Recorder>(state.recorder->host());
+      state.recorder->locked([&](causality::History& history) {
         sealed.outcome = state.lifecycle.seal(attempt, incoming, &history);
         if (sealed.outcome != OrderLifecycle::SealResult::kSealed) return;
         sealed.clock = history.clock();
@@ -206,7 +206,7 @@ absl::StatusOr<OrderRegistry::Sealed> OrderRegistry::seal(const std::string& ord
 
 absl::StatusOr<OrderRegistry::Cleared> OrderRegistry::clear(const std::string& order_id,
                                                             uint32_t attempt,
-                                                            const VectorClock& final) {
+                                                            const causality::VectorClock& final) {
   DroppedList dropped;
   Cleared cleared;
   absl::Status error;
@@ -221,7 +221,7 @@ absl::StatusOr<OrderRegistry::Cleared> OrderRegistry::clear(const std::string& o
     } else if (found == states_.end()) {
       cleared.outcome = lifecycle.clear(attempt, final, nullptr);
     } else {
-      found->second.recorder->locked([&](History& history) {
+      found->second.recorder->locked([&](causality::History& history) {
         cleared.outcome = lifecycle.clear(attempt, final, &history);
         cleared.clock = history.clock();
       });
@@ -253,4 +253,4 @@ OrderRegistry::Counters OrderRegistry::counters() const {
   return counters_;
 }
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

@@ -12,11 +12,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
-#include "checkers/order_lifecycle.h"
 #include "causality/recorder.h"
+#include "checkers/order_lifecycle.h"
 #include "checkers/tombstones.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 
 // OrderRegistry holds the per-order state of a checker (the verification, fraud or suggestions
 // service): each order's lifecycle and event history from the Init call, which delivers the order,
@@ -58,13 +58,13 @@ class OrderRegistry {
     Call(Call&& other) noexcept { *this = std::move(other); }
     Call& operator=(Call&& other) noexcept;
     ~Call() { end(); }
-    const std::shared_ptr<Recorder>& recorder() const { return recorder_; }
+    const std::shared_ptr<causality::Recorder>& recorder() const { return recorder_; }
     void end();
 
    private:
     friend class OrderRegistry;
     Call(OrderRegistry* registry, std::string order_id, Epoch epoch,
-         std::shared_ptr<Recorder> recorder)
+         std::shared_ptr<causality::Recorder> recorder)
         : registry_(registry),
           order_id_(std::move(order_id)),
           epoch_(epoch),
@@ -73,18 +73,18 @@ class OrderRegistry {
     OrderRegistry* registry_ = nullptr;  // Null if the call has ended or never began.
     std::string order_id_;
     Epoch epoch_;
-    std::shared_ptr<Recorder> recorder_;
+    std::shared_ptr<causality::Recorder> recorder_;
   };
 
   struct Sealed {
     OrderLifecycle::SealResult outcome = OrderLifecycle::SealResult::kUnknown;
-    VectorClock clock;   // If kSealed: the clock after the reply event.
-    std::string host;    // If kSealed.
-    std::string events;  // If kSealed: encoded chunks (history.h).
+    causality::VectorClock clock;  // If kSealed: the clock after the reply event.
+    std::string host;              // If kSealed.
+    std::string events;            // If kSealed: encoded chunks (history.h).
   };
   struct Cleared {
     OrderLifecycle::ClearResult outcome = OrderLifecycle::ClearResult::kUnknown;
-    VectorClock clock;  // If kConflict: the local clock.
+    causality::VectorClock clock;  // If kConflict: the local clock.
   };
 
   // `clock` must outlive the registry.
@@ -110,9 +110,9 @@ class OrderRegistry {
   // wait for running calls. Both return ResourceExhausted if the order is unknown and there is no
   // capacity for its tombstone.
   absl::StatusOr<Sealed> seal(const std::string& order_id, uint32_t attempt,
-                              const VectorClock& incoming);
+                              const causality::VectorClock& incoming);
   absl::StatusOr<Cleared> clear(const std::string& order_id, uint32_t attempt,
-                                const VectorClock& final);
+                                const causality::VectorClock& final);
 
   // Returns the number of active and sealed orders.
   size_t size() const;
@@ -122,7 +122,7 @@ class OrderRegistry {
  private:
   struct State {
     OrderLifecycle lifecycle;
-    std::shared_ptr<Recorder> recorder;
+    std::shared_ptr<causality::Recorder> recorder;
     base::SteadyMs since_ms = 0;
     std::list<std::string>::iterator position;  // Position in by_age_.
   };
@@ -152,4 +152,4 @@ class OrderRegistry {
   Counters counters_;
 };
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

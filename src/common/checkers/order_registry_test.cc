@@ -7,7 +7,7 @@
 
 #include "tests/fakes/base/fake_clock.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 using SealResult = OrderLifecycle::SealResult;
@@ -32,7 +32,8 @@ class OrderRegistryTest : public ::testing::Test {
     EXPECT_TRUE(sealed.ok()) << sealed.status();
     return sealed.value_or(OrderRegistry::Sealed{});
   }
-  ClearResult clear(const std::string& order_id, const VectorClock& final, uint32_t attempt = 1) {
+  ClearResult clear(const std::string& order_id, const causality::VectorClock& final,
+                    uint32_t attempt = 1) {
     auto cleared = registry_.clear(order_id, attempt, final);
     EXPECT_TRUE(cleared.ok()) << cleared.status();
     return cleared.ok() ? cleared->outcome : ClearResult::kConflict;
@@ -91,7 +92,7 @@ TEST_F(OrderRegistryTest, ClearLeavesTombstoneUntilItExpires) {
   const auto sealed = seal("o1");
   ASSERT_EQ(sealed.outcome, SealResult::kSealed);
   EXPECT_EQ(sealed.host, "fraud");
-  EXPECT_EQ(decode_events("fraud", sealed.events)->back().text, "send Seal reply");
+  EXPECT_EQ(causality::decode_events("fraud", sealed.events)->back().text, "send Seal reply");
   EXPECT_EQ(dropped_, std::vector<std::string>{"o1/1/0"});
   ASSERT_EQ(clear("o1", sealed.clock), ClearResult::kCleared);
   EXPECT_EQ(registry_.size(), 0u);
@@ -116,7 +117,7 @@ TEST_F(OrderRegistryTest, SealIsBusyUntilCallHandleIsDestroyed) {
 }
 
 TEST_F(OrderRegistryTest, SealOfLaterAttemptReturnsNoEventsOfEarlierAttempt) {
-  History abandoned("orchestrator-2");
+  causality::History abandoned("orchestrator-2");
   registry_.init("o1", {1, 0}, clock_.wall_ms())
       ->recorder()
       ->receive("recv Init", abandoned.send("send Init"));
@@ -189,4 +190,4 @@ TEST_F(OrderRegistryTest, SupportsConcurrentUse) {
 }
 
 }  // namespace
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

@@ -4,19 +4,19 @@
 #include <array>
 #include <string_view>
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 // Returns true if `event` has this text and belongs to any instance of `host`. The suffixes `#k`,
 // `-N` and `.T` identify the instance.
-bool matches(const Event& event, std::string_view host, std::string_view text) {
+bool matches(const causality::Event& event, std::string_view host, std::string_view text) {
   if (!event.host.starts_with(host)) return false;
   const std::string_view rest = std::string_view(event.host).substr(host.size());
   return event.text == text && (rest.empty() || rest[0] == '-' || rest[0] == '#');
 }
 
-bool happens_before(const Event& a, const Event& b) {
-  return a.clock.compare(b.clock) == Order::kBefore;
+bool happens_before(const causality::Event& a, const causality::Event& b) {
+  return a.clock.compare(b.clock) == causality::Order::kBefore;
 }
 
 // Every `then` event must have a `first` event that happens before it, on the same host if
@@ -50,7 +50,7 @@ constexpr std::string_view kChecks[] = {"Init", "CheckCard", "Tokenise", "Sugges
 
 class OrderValidator {
  public:
-  explicit OrderValidator(const std::vector<Event>& events) : events_(events) {}
+  explicit OrderValidator(const std::vector<causality::Event>& events) : events_(events) {}
 
   std::vector<std::string> run() {
     for (const Rule& rule : kRules) check(rule);
@@ -60,27 +60,28 @@ class OrderValidator {
   }
 
  private:
-  void add_violation(const Event& then, std::string_view required_predecessor) {
+  void add_violation(const causality::Event& then, std::string_view required_predecessor) {
     violations_.push_back(then.host + ": '" + then.text + "' is not after '" +
                           std::string(required_predecessor) + "'");
   }
 
   void check(const Rule& rule) {
-    for (const Event& then : events_) {
+    for (const causality::Event& then : events_) {
       if (!matches(then, rule.then_host, rule.then_text)) continue;
-      const bool found = std::any_of(events_.begin(), events_.end(), [&](const Event& first) {
-        return matches(first, rule.first_host, rule.first_text) && happens_before(first, then) &&
-               (!rule.same_host || first.host == then.host);
-      });
+      const bool found =
+          std::any_of(events_.begin(), events_.end(), [&](const causality::Event& first) {
+            return matches(first, rule.first_host, rule.first_text) &&
+                   happens_before(first, then) && (!rule.same_host || first.host == then.host);
+          });
       if (found || is_exempt(rule, then)) continue;
       add_violation(then, rule.first_text);
     }
   }
 
   // A step may run without a fraud score if a failed or rejected call happened before it.
-  bool is_exempt(const Rule& rule, const Event& then) const {
+  bool is_exempt(const Rule& rule, const causality::Event& then) const {
     if (rule.first_text != "scored") return false;
-    return std::any_of(events_.begin(), events_.end(), [&](const Event& failed) {
+    return std::any_of(events_.begin(), events_.end(), [&](const causality::Event& failed) {
       return matches(failed, "orchestrator", failed.text) &&
              (failed.text.starts_with("Init failed") || failed.text.ends_with("breaker_open")) &&
              happens_before(failed, then);
@@ -89,16 +90,16 @@ class OrderValidator {
 
   // If the card is a payment method, its facts must be known before any checker is called.
   void check_card_facts() {
-    for (const Event& facts : events_) {
+    for (const causality::Event& facts : events_) {
       if (!matches(facts, "orchestrator", "recv RegisterPaymentMethod reply")) continue;
-      for (const Event& init : events_) {
+      for (const causality::Event& init : events_) {
         if (init.host == facts.host && init.text == "send Init" && !happens_before(facts, init))
           add_violation(init, facts.text);
       }
     }
   }
 
-  bool is_outcome(const Event& event) const {
+  bool is_outcome(const causality::Event& event) const {
     return std::any_of(std::begin(kOutcomes), std::end(kOutcomes),
                        [&](std::string_view text) { return matches(event, "orchestrator", text); });
   }
@@ -106,12 +107,12 @@ class OrderValidator {
   // Every check's reply must happen before the outcome, and the outcome before Submit and Seal.
   // Uses the earliest outcome, because the result of a review comes later.
   void check_outcome() {
-    const Event* outcome = nullptr;
-    for (const Event& event : events_) {
+    const causality::Event* outcome = nullptr;
+    for (const causality::Event& event : events_) {
       if (is_outcome(event) && (outcome == nullptr || happens_before(event, *outcome)))
         outcome = &event;
     }
-    for (const Event& event : events_) {
+    for (const causality::Event& event : events_) {
       for (const std::string_view check : kChecks) {
         const bool is_check_reply =
             matches(event, "orchestrator", "recv " + std::string(check) + " reply");
@@ -130,14 +131,14 @@ class OrderValidator {
     }
   }
 
-  const std::vector<Event>& events_;
+  const std::vector<causality::Event>& events_;
   std::vector<std::string> violations_;
 };
 
 }  // namespace
 
-std::vector<std::string> find_order_violations(const std::vector<Event>& events) {
+std::vector<std::string> find_order_violations(const std::vector<causality::Event>& events) {
   return OrderValidator(events).run();
 }
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

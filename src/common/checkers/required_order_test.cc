@@ -2,29 +2,30 @@
 
 #include <gtest/gtest.h>
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 // Simulates a small checkout with the same events that the real services record.
 class RequiredOrder : public ::testing::Test {
  protected:
-  void call(History& service, const std::string& name, const std::string& check = "") {
+  void call(causality::History& service, const std::string& name, const std::string& check = "") {
     service.receive("recv " + name, orchestrator_.send("send " + name));
     if (!check.empty()) service.local(check);
     orchestrator_.receive("recv " + name + " reply", service.send("send " + name + " reply"));
   }
   std::vector<std::string> violations() const {
-    std::vector<Event> events;
-    for (const History* host : {&orchestrator_, &verification_, &fraud_, &payment_, &executor_}) {
-      for (Event& event : host->events()) {
+    std::vector<causality::Event> events;
+    for (const causality::History* host :
+         {&orchestrator_, &verification_, &fraud_, &payment_, &executor_}) {
+      for (causality::Event& event : host->events()) {
         events.push_back(std::move(event));
       }
     }
     return find_order_violations(events);
   }
 
-  History orchestrator_{"orchestrator-1"}, verification_{"verification"}, fraud_{"fraud"},
-      payment_{"payment"}, executor_{"executor-1.4"};
+  causality::History orchestrator_{"orchestrator-1"}, verification_{"verification"},
+      fraud_{"fraud"}, payment_{"payment"}, executor_{"executor-1.4"};
 };
 
 TEST_F(RequiredOrder, AcceptsValidCheckout) {
@@ -59,8 +60,8 @@ TEST_F(RequiredOrder, DetectsCheckBeforeCardFacts) {
 
 TEST_F(RequiredOrder, DetectsCardCheckWithoutBillingCheck) {
   call(verification_, "Init");
-  const VectorClock early = orchestrator_.send("send CheckCard");
-  History other("verification", verification_.clock());
+  const causality::VectorClock early = orchestrator_.send("send CheckCard");
+  causality::History other("verification", verification_.clock());
   verification_.receive("recv CheckCard", early);
   EXPECT_EQ(violations(), std::vector<std::string>{
                               "verification: 'recv CheckCard' is not after 'billing checked'"});
@@ -94,4 +95,4 @@ TEST_F(RequiredOrder, DetectsSubmitWithoutOutcome) {
 }
 
 }  // namespace
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 constexpr size_t kSlotsMin = 64;
@@ -90,4 +90,4 @@ void Tombstones::resize(size_t slots) {
   }
 }
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

@@ -10,7 +10,7 @@
 #include "checkers/block_queue.h"
 #include "checkers/order_lifecycle.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 
 // Tombstones remembers, for a limited time, the orders whose state a service has deleted, each with
 // the highest epoch (run of the order's checks) deleted. OrderRegistry uses it to reject delayed
@@ -66,4 +66,4 @@ class Tombstones {
   size_t count_ = 0;
 };
 
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

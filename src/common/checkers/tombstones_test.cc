@@ -8,7 +8,7 @@
 
 #include "base/random.h"
 
-namespace bookstore::causality {
+namespace bookstore::checkers {
 namespace {
 
 TEST(Tombstones, AreFoundUntilExpiry) {
@@ -72,4 +72,4 @@ TEST(Tombstones, UseAtMost64HeapBytesEach) {
 #endif
 
 }  // namespace
-}  // namespace bookstore::causality
+}  // namespace bookstore::checkers

@@ -7,7 +7,6 @@ set(protos
   bookstore/fraud_detection/v1/fraud_detection
   bookstore/suggestions/v1/suggestions
   bookstore/inventory/v1/inventory
-  bookstore/otlp/v1/otlp
   bookstore/payment/v1/payment
   bookstore/rpc/v1/policy
   bookstore/order_executor/v1/order_executor
@@ -32,6 +31,7 @@ foreach(proto IN LISTS protos)
 endforeach()
 
 add_custom_target(generated_headers DEPENDS ${generated})  # for clangd and clang-tidy
+add_dependencies(generated_headers otlp_header)
 
 bookstore_library(NAME contracts LAYER 1
   HDRS callers.h method.h methods.h

@@ -16,7 +16,7 @@ struct Method {
   using Reply = ReplyT;
   const char* service;  // The fully qualified protobuf name.
   const char* name;
-  resilience::TrafficClass traffic_class = resilience::TrafficClass::kBackground;
+  failure_policy::TrafficClass traffic_class = failure_policy::TrafficClass::kBackground;
   // The roles that may call it under mutual TLS (callers.h). If empty, every caller is rejected.
   std::span<const std::string_view> callers = {};
 };

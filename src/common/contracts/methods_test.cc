@@ -14,7 +14,7 @@
 namespace bookstore::contracts {
 namespace {
 
-using enum resilience::TrafficClass;
+using enum failure_policy::TrafficClass;
 
 // Reads the files, because the descriptor pool lacks any service that this test does not use.
 size_t count_declared_methods() {
@@ -34,7 +34,7 @@ class Methods : public ::testing::Test {
  protected:
   template <class M>
   void expect(const M& method, std::initializer_list<std::string_view> callers,
-              resilience::TrafficClass traffic_class) {
+              failure_policy::TrafficClass traffic_class) {
     const std::string name = std::string(method.service) + "." + method.name;
     SCOPED_TRACE(name);
     seen_.insert(name);

@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "base/file.h"
 
-namespace bookstore::base {
+namespace bookstore::crash {
 namespace {
 
 constexpr std::string_view kBeforeSuffix = ".before";
@@ -73,7 +73,7 @@ std::filesystem::path CrashInjector::fired_file(const std::filesystem::path& fol
 
 bool CrashInjector::should_crash(CrashPoint point, size_t& number) {
   const std::lock_guard lock(mutex_);
-  std::string text = read_file(plan_file(folder_)).value_or("");
+  std::string text = base::read_file(plan_file(folder_)).value_or("");
   if (text != plan_) {
     plan_ = std::move(text);
     hits_.clear();
@@ -92,7 +92,8 @@ void CrashInjector::hit(CrashPoint point) {
   size_t number = 0;
   if (!should_crash(point, number)) return;
   const std::string marker = name_of(point) + " " + std::to_string(getpid()) + "\n";
-  if (write_file(fired_file(folder_, number), marker, {.overwrite = false}).ok()) raise(SIGKILL);
+  if (base::write_file(fired_file(folder_, number), marker, {.overwrite = false}).ok())
+    raise(SIGKILL);
 }
 
 #ifdef BOOKSTORE_CRASH_POINTS
@@ -105,4 +106,4 @@ void hit_crash_point(CrashPoint point) {
 }
 #endif
 
-}  // namespace bookstore::base
+}  // namespace bookstore::crash

@@ -23,9 +23,9 @@
 // build option BOOKSTORE_CRASH_POINTS is set, which release builds reject.
 #ifdef BOOKSTORE_CRASH_POINTS
 #define BOOKSTORE_CRASH_BEFORE_ONE(write) \
-  ::bookstore::base::hit_crash_point({write, ::bookstore::base::CrashSide::kBefore})
+  ::bookstore::crash::hit_crash_point({write, ::bookstore::crash::CrashSide::kBefore})
 #define BOOKSTORE_CRASH_AFTER_ONE(write) \
-  ::bookstore::base::hit_crash_point({write, ::bookstore::base::CrashSide::kAfter})
+  ::bookstore::crash::hit_crash_point({write, ::bookstore::crash::CrashSide::kAfter})
 #else
 #define BOOKSTORE_CRASH_BEFORE_ONE(write) \
   do {                                    \
@@ -34,11 +34,11 @@
 #define BOOKSTORE_CRASH_AFTER_ONE(write) BOOKSTORE_CRASH_BEFORE_ONE(write)
 #endif
 #define BOOKSTORE_CRASH_BEFORE(write) \
-  BOOKSTORE_CRASH_BEFORE_ONE(::bookstore::base::DurableWrite::write)
+  BOOKSTORE_CRASH_BEFORE_ONE(::bookstore::crash::DurableWrite::write)
 #define BOOKSTORE_CRASH_AFTER(write) \
-  BOOKSTORE_CRASH_AFTER_ONE(::bookstore::base::DurableWrite::write)
+  BOOKSTORE_CRASH_AFTER_ONE(::bookstore::crash::DurableWrite::write)
 
-namespace bookstore::base {
+namespace bookstore::crash {
 
 enum class CrashSide : uint8_t { kBefore, kAfter };
 
@@ -99,4 +99,4 @@ class CrashInjector {
 void hit_crash_point(CrashPoint point);
 #endif
 
-}  // namespace bookstore::base
+}  // namespace bookstore::crash

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <set>
 
-namespace bookstore::base {
+namespace bookstore::crash {
 namespace {
 
 constexpr CrashPoint kClaimBefore{DurableWrite::kClaim, CrashSide::kBefore};
@@ -113,4 +113,4 @@ TEST_F(CrashInjectorTest, NewPlanResetsHitCounts) {
 }
 
 }  // namespace
-}  // namespace bookstore::base
+}  // namespace bookstore::crash

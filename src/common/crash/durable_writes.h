@@ -81,7 +81,7 @@
   X(kRefundOutcome, "refund_outcome", "payment", "status of an attempt")                         \
   X(kResolution, "resolution", "payment", "operator's resolution of an unexpected capture")
 
-namespace bookstore::base {
+namespace bookstore::crash {
 
 enum class DurableWrite : uint8_t {
 #define X(enumerator, name, process, description) enumerator,
@@ -106,4 +106,4 @@ constexpr const DurableWriteInfo& info(DurableWrite write) {
   return kDurableWrites[static_cast<size_t>(write)];
 }
 
-}  // namespace bookstore::base
+}  // namespace bookstore::crash

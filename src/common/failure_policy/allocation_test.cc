@@ -23,10 +23,10 @@ std::atomic<size_t> allocations{0};
   std::free(memory);
 }
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 namespace {
 
-size_t allocations_of_calls(Guard& guard, CircuitBreaker::Outcome outcome, int calls) {
+size_t allocations_of_calls(Guard& guard, resilience::CircuitBreaker::Outcome outcome, int calls) {
   base::SeededRandom random(1);
   const size_t before = allocations;
   for (base::SteadyMs now_ms = 1'000'000; calls > 0; --calls, now_ms += 20) {
@@ -47,10 +47,10 @@ TEST(Allocation, CounterDetectsAllocation) {
 TEST(Allocation, GuardedCallsDoNotAllocateOnSuccessOrFailure) {
   ActivePolicy policies;
   Guard guard({"fraud", TrafficClass::kCheckout}, policies);
-  EXPECT_EQ(allocations_of_calls(guard, CircuitBreaker::Outcome::kSuccess, 1'000), 0u);
-  EXPECT_EQ(allocations_of_calls(guard, CircuitBreaker::Outcome::kFailure, 1'000), 0u);
-  EXPECT_NE(guard.breaker().state(), CircuitBreaker::State::kClosed);
+  EXPECT_EQ(allocations_of_calls(guard, resilience::CircuitBreaker::Outcome::kSuccess, 1'000), 0u);
+  EXPECT_EQ(allocations_of_calls(guard, resilience::CircuitBreaker::Outcome::kFailure, 1'000), 0u);
+  EXPECT_NE(guard.breaker().state(), resilience::CircuitBreaker::State::kClosed);
 }
 
 }  // namespace
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

@@ -1,13 +1,13 @@
 #include "failure_policy/failure_policy.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 
 CallPolicy FailurePolicy::for_target(const Target& target) const {
   const auto found = calls.find(target);
   CallPolicy policy = found == calls.end() ? CallPolicy() : found->second;
   // An open breaker would block Raft messages for longer than an election takes.
   if (target.second == TrafficClass::kConsensus)
-    policy.breaker.mode = CircuitBreaker::Mode::kObserving;
+    policy.breaker.mode = resilience::CircuitBreaker::Mode::kObserving;
   return policy;
 }
 
@@ -68,4 +68,4 @@ CallPolicy ActivePolicy::for_target(const Target& target) const {
   return policy;
 }
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

@@ -12,10 +12,10 @@
 #include <utility>
 
 #include "base/clock.h"
-#include "resilience/circuit_breaker.h"
 #include "failure_policy/traffic_class.h"
+#include "resilience/circuit_breaker.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 
 // Deadline, retry, hedging and breaker settings for one target (the called service) and traffic
 // class.
@@ -26,7 +26,7 @@ struct CallPolicy {
   int64_t retries = 2;         // Maximum per call; idempotent calls only.
   int64_t retry_percent = 10;  // Long-run limit on retries, in percent of calls (RetryBudget).
   base::DurationMs hedge_after_ms = 0;  // Delay before a hedged request; 0 disables hedging.
-  CircuitBreaker::Config breaker = {};
+  resilience::CircuitBreaker::Config breaker = {};
   // The request fails without this call ("fallback": "refuse"). The call may then use all of the
   // caller's time, and `deadline_ms` applies only while another instance can take over.
   bool mandatory = false;
@@ -54,7 +54,7 @@ struct FailurePolicy {
   // The key in the policy file is "small_minor".
   int64_t small_order_max_minor = 5'000;
   // For display only; each entry of `calls` has its own copy.
-  CircuitBreaker::Config common_breaker = {};
+  resilience::CircuitBreaker::Config common_breaker = {};
 
   // Returns the policy for `target`, or the defaults. Breakers for kConsensus only observe.
   CallPolicy for_target(const Target& target) const;
@@ -65,7 +65,7 @@ struct FailurePolicy {
 class ActivePolicy {
  public:
   using Target = FailurePolicy::Target;
-  using Mode = CircuitBreaker::Mode;
+  using Mode = resilience::CircuitBreaker::Mode;
 
   explicit ActivePolicy(FailurePolicy policy = {});
 
@@ -98,4 +98,4 @@ class ActivePolicy {
   std::atomic<uint64_t> version_{1};
 };
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

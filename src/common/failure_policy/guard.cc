@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 namespace {
 
 // Added to a probe's lease, because a caller reports shortly after the call's deadline.
@@ -56,7 +56,7 @@ Guard::Admission Guard::admit(base::DurationMs remaining_ms, bool uncapped, base
   return admission;
 }
 
-bool Guard::may_retry(const CircuitBreaker::Permit& permit, int retries) {
+bool Guard::may_retry(const resilience::CircuitBreaker::Permit& permit, int retries) {
   return !permit.is_probe() && retries < retries_.load(std::memory_order_relaxed) &&
          budget_.try_spend();
 }
@@ -67,7 +67,7 @@ base::DurationMs Guard::hedge_after_ms(base::SteadyMs now_ms) {
 }
 
 bool Guard::may_hedge() {
-  return breaker_.state() == CircuitBreaker::State::kClosed && budget_.try_spend();
+  return breaker_.state() == resilience::CircuitBreaker::State::kClosed && budget_.try_spend();
 }
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

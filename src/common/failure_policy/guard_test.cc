@@ -2,10 +2,10 @@
 
 #include <gtest/gtest.h>
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 namespace {
 
-using Outcome = CircuitBreaker::Outcome;
+using Outcome = resilience::CircuitBreaker::Outcome;
 
 const FailurePolicy::Target kFraud{"fraud", TrafficClass::kCheckout};
 
@@ -60,7 +60,7 @@ TEST_F(GuardTest, TimeoutIsMinimumOfPolicyAndCallerDeadline) {
 }
 
 TEST_F(GuardTest, OverrideSurvivesPolicyReloadUntilCleared) {
-  policies_.set_override(kFraud, CircuitBreaker::Mode::kForcedOpen);
+  policies_.set_override(kFraud, resilience::CircuitBreaker::Mode::kForcedOpen);
   EXPECT_FALSE(guard_.admit(2'000, false, now_ms_).permit);
   policies_.use({});
   EXPECT_FALSE(guard_.admit(2'000, false, now_ms_).permit);
@@ -78,4 +78,4 @@ TEST_F(GuardTest, ConsensusCallsAreNeverRejected) {
 }
 
 }  // namespace
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

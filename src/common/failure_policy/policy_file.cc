@@ -11,14 +11,14 @@
 #include "base/check.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "json/field.h"
 #include "failure_policy/built_in_policy.h"
+#include "json/field.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 namespace {
 
-using Breaker = CircuitBreaker::Config;
-using Mode = CircuitBreaker::Mode;
+using Breaker = resilience::CircuitBreaker::Config;
+using Mode = resilience::CircuitBreaker::Mode;
 
 constexpr size_t kFileBytesMax = 64 * 1024;
 constexpr size_t kNameBytesMax = 48;
@@ -41,7 +41,7 @@ constexpr Number<Breaker> kBreakerNumbers[] = {
     {"slow_ms", &Breaker::slow_ms, 1, 60'000},
     {"open_min_ms", &Breaker::open_min_ms, 1, 60'000},
     {"open_max_ms", &Breaker::open_max_ms, 1, 600'000},
-    {"probes", &Breaker::probes, 1, CircuitBreaker::kProbesMax},
+    {"probes", &Breaker::probes, 1, resilience::CircuitBreaker::kProbesMax},
 };
 constexpr Number<CallPolicy> kCallNumbers[] = {
     {"deadline_ms", &CallPolicy::deadline_ms, 10, 60'000},
@@ -264,4 +264,4 @@ json::Object to_json(const FailurePolicy& policy) {
           {"calls", std::move(calls)}};
 }
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

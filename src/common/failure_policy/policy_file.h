@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "json/json.h"
 #include "failure_policy/failure_policy.h"
+#include "json/json.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 
 // Parses a failure policy (deadlines, retries, circuit breakers and fallbacks for calls between
 // services) in the format of data/failure_policy.json, at most 64 KiB. The format offers only safe
@@ -23,10 +23,10 @@ absl::StatusOr<FailurePolicy> read_failure_policy(const std::filesystem::path& f
 const FailurePolicy& built_in_failure_policy();
 
 // Convert a mode to and from "automatic", "forced_open" or "observing"; other text yields nullopt.
-std::string_view to_text(CircuitBreaker::Mode mode);
-std::optional<CircuitBreaker::Mode> mode_from_text(std::string_view text);
+std::string_view to_text(resilience::CircuitBreaker::Mode mode);
+std::optional<resilience::CircuitBreaker::Mode> mode_from_text(std::string_view text);
 
 // Returns the policy in the file format, with all defaults written out.
 json::Object to_json(const FailurePolicy& policy);
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

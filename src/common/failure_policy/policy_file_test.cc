@@ -7,7 +7,7 @@
 #include "base/status.h"
 #include "failure_policy/built_in_policy.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 namespace {
 
 // Returns the built-in policy with the value at `pointer` replaced, or removed if `value` is null.
@@ -113,10 +113,11 @@ TEST(PolicyFile, SlowSuccessesOpenOnlyBreakersOfCallsWithFallback) {
   base::SeededRandom random(1);
   std::string opened;
   for (const auto& [target, call] : built_in_failure_policy().calls) {
-    CircuitBreaker breaker(call.breaker);
+    resilience::CircuitBreaker breaker(call.breaker);
     for (int i = 0; i < call.breaker.calls_min; ++i)
-      breaker.report(*breaker.acquire(0, 10'000), CircuitBreaker::Outcome::kSuccess, 6'000, random);
-    if (breaker.state() == CircuitBreaker::State::kOpen)
+      breaker.report(*breaker.acquire(0, 10'000), resilience::CircuitBreaker::Outcome::kSuccess,
+                     6'000, random);
+    if (breaker.state() == resilience::CircuitBreaker::State::kOpen)
       opened += target.first + "/" + std::string(to_text(target.second)) + " ";
   }
   EXPECT_EQ(opened, "fraud/checkout suggestions/checkout suggestions/browse ");
@@ -133,4 +134,4 @@ TEST(PolicyFile, RefundsUseTheSettingsOfPaymentExecution) {
 }
 
 }  // namespace
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

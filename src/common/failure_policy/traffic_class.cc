@@ -1,6 +1,6 @@
 #include "failure_policy/traffic_class.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 
 std::string_view to_text(TrafficClass traffic_class) {
   switch (traffic_class) {
@@ -18,4 +18,4 @@ std::string_view to_text(TrafficClass traffic_class) {
   return "";
 }
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 
 // The purpose of a call. Each traffic class has its own circuit breaker per target, so that slow
 // searches, for example, cannot block the checks of an order.
@@ -20,4 +20,4 @@ inline constexpr std::array kTrafficClasses = {TrafficClass::kCheckout, TrafficC
                                                TrafficClass::kConsensus};
 std::string_view to_text(TrafficClass traffic_class);
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace bookstore::base {
+namespace bookstore::ids {
 namespace {
 
 constexpr std::string_view kPrefix = "ord_";
@@ -10,7 +10,7 @@ constexpr std::string_view kAlphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 }  // namespace
 
-std::string make_ulid(const Clock& clock, Random& random) {
+std::string make_ulid(const base::Clock& clock, base::Random& random) {
   std::string text(26, '0');
   uint64_t time = static_cast<uint64_t>(clock.wall_ms());
   for (int i = 9; i >= 0; --i, time >>= 5) text[i] = kAlphabet[time & 31];
@@ -23,7 +23,7 @@ std::string make_ulid(const Clock& clock, Random& random) {
   return text;
 }
 
-OrderId make_order_id(const Clock& clock, Random& random) {
+OrderId make_order_id(const base::Clock& clock, base::Random& random) {
   return {std::string(kPrefix) + make_ulid(clock, random)};
 }
 
@@ -43,4 +43,4 @@ bool valid_book_id(std::string_view text) {
   });
 }
 
-}  // namespace bookstore::base
+}  // namespace bookstore::ids

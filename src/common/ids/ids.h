@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 
-namespace bookstore::base {
+namespace bookstore::ids {
 
 // An order id: "ord_" followed by a ULID (https://github.com/ulid/spec), 30 characters in total. A
 // ULID encodes 48 bits of wall time and 80 random bits in Crockford base 32, so ids sort by
@@ -22,21 +22,21 @@ struct OrderId {
 
 inline constexpr size_t kOrderIdLength = 30;
 
-OrderId make_order_id(const Clock& clock, Random& random);
+OrderId make_order_id(const base::Clock& clock, base::Random& random);
 // Returns nullopt unless `text` has exactly the format that make_order_id() produces.
 std::optional<OrderId> parse_order_id(std::string_view text);
 
 // Returns a new 26-character ULID without a prefix, for other ids such as card tokens.
-std::string make_ulid(const Clock& clock, Random& random);
+std::string make_ulid(const base::Clock& clock, base::Random& random);
 
 // Returns true if `text` is a valid catalogue book id: 1 to 64 characters of [A-Za-z0-9_.-].
 bool valid_book_id(std::string_view text);
 
-}  // namespace bookstore::base
+}  // namespace bookstore::ids
 
 template <>
-struct std::hash<bookstore::base::OrderId> {
-  size_t operator()(const bookstore::base::OrderId& id) const {
+struct std::hash<bookstore::ids::OrderId> {
+  size_t operator()(const bookstore::ids::OrderId& id) const {
     return std::hash<std::string>{}(id.value);
   }
 };

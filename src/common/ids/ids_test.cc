@@ -6,12 +6,12 @@
 
 #include "tests/fakes/base/fake_clock.h"
 
-namespace bookstore::base {
+namespace bookstore::ids {
 namespace {
 
 TEST(Ids, OrderIdsAreUniqueSortedAndParseable) {
-  FakeClock clock;
-  SeededRandom random(1);
+  base::FakeClock clock;
+  base::SeededRandom random(1);
   std::set<std::string> seen;
   std::string before;
   for (int i = 0; i < 1000; ++i) {
@@ -40,4 +40,4 @@ TEST(Ids, ValidatesBookIds) {
 }
 
 }  // namespace
-}  // namespace bookstore::base
+}  // namespace bookstore::ids

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 namespace {
 
 constexpr std::string_view kTokenPurpose = "customer token";
@@ -63,13 +63,13 @@ std::optional<std::string> CustomerTokens::verify(std::string_view token,
   return valid_customer_id(id) ? std::optional(std::string(id)) : std::nullopt;
 }
 
-std::string CustomerTokens::issue_link(const base::OrderId& order_id, base::WallMs since_ms) const {
+std::string CustomerTokens::issue_link(const ids::OrderId& order_id, base::WallMs since_ms) const {
   return sign_subject(platform_key_, kLinkPurpose, order_id.value, since_ms + kOrderLinkLifetimeMs);
 }
 
-std::optional<base::OrderId> CustomerTokens::verify_link(std::string_view token,
-                                                         base::WallMs now_ms) const {
-  return base::parse_order_id(verified_subject(platform_key_, kLinkPurpose, token, now_ms));
+std::optional<ids::OrderId> CustomerTokens::verify_link(std::string_view token,
+                                                        base::WallMs now_ms) const {
+  return ids::parse_order_id(verified_subject(platform_key_, kLinkPurpose, token, now_ms));
 }
 
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

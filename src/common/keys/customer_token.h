@@ -8,7 +8,7 @@
 #include "ids/ids.h"
 #include "keys/key_ring.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 
 // 30 days.
 inline constexpr base::DurationMs kCustomerTokenLifetimeMs = 30LL * 24 * 60 * 60 * 1'000;
@@ -38,11 +38,11 @@ class CustomerTokens {
 
   // Like issue() and verify(), for the token of an order link (ADR 95). It has an order id in place
   // of the customer id, expires after kOrderLinkLifetimeMs, and is not valid as a customer token.
-  std::string issue_link(const base::OrderId& order_id, base::WallMs since_ms) const;
-  std::optional<base::OrderId> verify_link(std::string_view token, base::WallMs now_ms) const;
+  std::string issue_link(const ids::OrderId& order_id, base::WallMs since_ms) const;
+  std::optional<ids::OrderId> verify_link(std::string_view token, base::WallMs now_ms) const;
 
  private:
   const KeyRing& platform_key_;
 };
 
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

@@ -9,7 +9,7 @@
 #include "crypto/hash.h"
 #include "keys/platform_key.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 namespace {
 
 constexpr char kCustomer[] = "cus_01J8ZQ4T5V6W7X8Y9ZABCDEFGH";
@@ -18,7 +18,7 @@ constexpr base::WallMs kSinceMs = 1'760'000'000'000;
 const KeyRing& key(char fill) {
   static const base::SystemClock clock;
   static std::map<char, KeyRing> rings;
-  const Secret first(std::string(kPlatformKeySize, fill));
+  const crypto::Secret first(std::string(kPlatformKeySize, fill));
   return rings.try_emplace(fill, PlatformKey(first), clock).first->second;
 }
 
@@ -33,7 +33,7 @@ TEST(CustomerToken, IsValidForThirtyDays) {
 
 TEST(OrderLinkToken, IsValidForOneDayAndOnlyAsLink) {
   const CustomerTokens tokens(key('k'));
-  const base::OrderId order_id{"ord_01J8ZQ4T5V6W7X8Y9ZABCDEFGH"};
+  const ids::OrderId order_id{"ord_01J8ZQ4T5V6W7X8Y9ZABCDEFGH"};
   const std::string link = tokens.issue_link(order_id, kSinceMs);
   EXPECT_EQ(tokens.verify_link(link, kSinceMs + 86'400'000 - 1), order_id);
   EXPECT_EQ(tokens.verify_link(link, kSinceMs + 86'400'000), std::nullopt);
@@ -67,9 +67,10 @@ RC_GTEST_PROP(CustomerToken, RejectsArbitraryText, (const std::string& text)) {
 
 // Even with a valid signature, each customer id and expiry time has only one accepted encoding.
 TEST(CustomerToken, RejectsNonCanonicalFields) {
-  const Secret derived = derive_key(Secret(std::string(kPlatformKeySize, 'k')), "customer token");
+  const crypto::Secret derived =
+      derive_key(crypto::Secret(std::string(kPlatformKeySize, 'k')), "customer token");
   const auto sign = [&](const std::string& fields) {
-    return fields + "." + base::to_hex(hmac_sha256(derived.reveal(), fields));
+    return fields + "." + base::to_hex(crypto::hmac_sha256(derived.reveal(), fields));
   };
   const CustomerTokens tokens(key('k'));
   const std::string id = kCustomer;
@@ -83,4 +84,4 @@ TEST(CustomerToken, RejectsNonCanonicalFields) {
 }
 
 }  // namespace
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

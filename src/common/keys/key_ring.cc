@@ -5,12 +5,12 @@
 #include "base/bytes.h"
 #include "crypto/hash.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 namespace {
 
 std::string hmac_under(const PlatformKey::Version& version, std::string_view purpose,
                        std::string_view message) {
-  return hmac_sha256(derive_key(version.key, purpose).reveal(), message);
+  return crypto::hmac_sha256(derive_key(version.key, purpose).reveal(), message);
 }
 
 std::string token_prefix(const PlatformKey::Version& version) {
@@ -57,12 +57,12 @@ std::optional<std::string_view> KeyRing::verify(std::string_view purpose,
   for (const PlatformKey::Version& version : key->versions()) {
     const std::string prefix = token_prefix(version);
     if (signed_part.starts_with(prefix) &&
-        equal_constant_time(base::to_hex(hmac_under(version, purpose, signed_part)),
-                            token.substr(last_dot + 1))) {
+        crypto::equal_constant_time(base::to_hex(hmac_under(version, purpose, signed_part)),
+                                    token.substr(last_dot + 1))) {
       return signed_part.substr(prefix.size());
     }
   }
   return std::nullopt;
 }
 
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

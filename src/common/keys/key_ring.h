@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "keys/platform_key.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 
 // Holds the platform key of a running process, whose versions can change at any time. Each
 // `purpose` is a fixed label that selects an independent key. Thread-safe.
@@ -24,7 +24,9 @@ class KeyRing {
   absl::Status replace(PlatformKey key);
 
   // See PlatformKey::lookup_key(). It must not be used for anything that authenticates.
-  Secret lookup_key(std::string_view purpose) const { return current()->lookup_key(purpose); }
+  crypto::Secret lookup_key(std::string_view purpose) const {
+    return current()->lookup_key(purpose);
+  }
   // Returns the HMAC-SHA256 (32 bytes) of `message` under the version that signs now.
   std::string hmac(std::string_view purpose, std::string_view message) const;
   // Returns "v<version>.<fields>.<hex HMAC-SHA256 of everything before the last dot>".
@@ -39,4 +41,4 @@ class KeyRing {
   std::shared_ptr<const PlatformKey> key_;
 };
 
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

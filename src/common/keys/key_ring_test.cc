@@ -7,13 +7,13 @@
 #include "crypto/hash.h"
 #include "tests/fakes/base/fake_clock.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 namespace {
 
 constexpr base::DurationMs kActivationDelayMs = 5'000;
 
-Secret filled_key(char fill) {
-  return Secret(std::string(kPlatformKeySize, fill));
+crypto::Secret filled_key(char fill) {
+  return crypto::Secret(std::string(kPlatformKeySize, fill));
 }
 
 class KeyRingTest : public ::testing::Test {
@@ -56,8 +56,9 @@ TEST_F(KeyRingTest, RetiredVersionForgesNothingAndLeavesTheFile) {
   const std::string old_token = ring_.sign("token", "ada");
   rotate_and_retire();
   EXPECT_EQ(ring_.verify("token", old_token), std::nullopt);
-  const Secret leaked = derive_key(filled_key('1'), "token");
-  EXPECT_EQ(ring_.verify("token", "v2.ada." + base::to_hex(hmac_sha256(leaked.reveal(), "v2.ada"))),
+  const crypto::Secret leaked = derive_key(filled_key('1'), "token");
+  EXPECT_EQ(ring_.verify("token",
+                         "v2.ada." + base::to_hex(crypto::hmac_sha256(leaked.reveal(), "v2.ada"))),
             std::nullopt);
   EXPECT_EQ(file_.to_text().reveal().find(base::to_hex(filled_key('1').reveal())),
             std::string::npos);
@@ -65,7 +66,7 @@ TEST_F(KeyRingTest, RetiredVersionForgesNothingAndLeavesTheFile) {
 
 // Existing databases hold hashes under keys that were derived directly from the one-line file.
 TEST_F(KeyRingTest, LookupKeysAndCheckValueSurviveRetirement) {
-  const Secret other_purpose = ring_.lookup_key("anything");
+  const crypto::Secret other_purpose = ring_.lookup_key("anything");
   rotate_and_retire();
   for (const char* purpose :
        {"orders customer", "orders key scope", "orders idempotency key", "key check"}) {
@@ -100,10 +101,10 @@ TEST_F(KeyRingTest, NumberOfVersionsIsLimited) {
 
 TEST_F(KeyRingTest, TruncatedFileIsRejected) {
   rotate();
-  const Secret text = file_.to_text();
+  const crypto::Secret text = file_.to_text();
   for (size_t size = 0; size + 1 < text.size(); ++size)
     EXPECT_FALSE(PlatformKey::parse(text.reveal().substr(0, size)).has_value()) << size;
 }
 
 }  // namespace
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

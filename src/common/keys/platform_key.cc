@@ -20,7 +20,7 @@
 #include "base/status.h"
 #include "crypto/hash.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 namespace {
 
 constexpr size_t kKeyFileBytesMax = 4'096;
@@ -65,13 +65,13 @@ absl::Status check_owner_and_mode(int fd, const std::filesystem::path& file) {
   if (geteuid() != 0 && info.st_uid != geteuid() && info.st_uid != 0) {
     return file_error(file, "is owned by another user");
   }
-  if (!is_private_file(info.st_uid, info.st_mode)) {
+  if (!crypto::is_private_file(info.st_uid, info.st_mode)) {
     return file_error(file, "is accessible to other users: run chmod 600 on it");
   }
   return absl::OkStatus();
 }
 
-std::optional<Secret> parse_hex(std::string_view text, size_t bytes) {
+std::optional<crypto::Secret> parse_hex(std::string_view text, size_t bytes) {
   if (text.size() != 2 * bytes) return std::nullopt;
   std::string key;
   key.reserve(bytes);
@@ -79,12 +79,12 @@ std::optional<Secret> parse_hex(std::string_view text, size_t bytes) {
     const int high = hex_digit(text[i]);
     const int low = hex_digit(text[i + 1]);
     if (high < 0 || low < 0) {
-      secure_zero(key);
+      crypto::secure_zero(key);
       return std::nullopt;
     }
     key.push_back(static_cast<char>(high << 4 | low));
   }
-  return Secret(std::move(key));
+  return crypto::Secret(std::move(key));
 }
 
 constexpr char kMalformedKey[] =
@@ -92,7 +92,7 @@ constexpr char kMalformedKey[] =
 
 }  // namespace
 
-absl::StatusOr<Secret> read_key_text(const std::filesystem::path& file) {
+absl::StatusOr<crypto::Secret> read_key_text(const std::filesystem::path& file) {
   const File in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
   if (!in.is_open()) return file_error(file, strerror(errno));
   BOOKSTORE_RETURN_IF_ERROR(check_owner_and_mode(in.fd(), file));
@@ -106,38 +106,34 @@ absl::StatusOr<Secret> read_key_text(const std::filesystem::path& file) {
     size += static_cast<size_t>(bytes_read);
   }
   text.resize(size);
-  return Secret(std::move(text));
-}
-
-bool is_private_file(uid_t owner, mode_t mode) {
-  return (mode & (owner == 0 ? 037 : 077)) == 0;
+  return crypto::Secret(std::move(text));
 }
 
 absl::Status create_key_file(const std::filesystem::path& file) {
-  std::string key = random_bytes(kPlatformKeySize);
+  std::string key = crypto::random_bytes(kPlatformKeySize);
   std::string text = base::to_hex(key) + "\n";
   const absl::Status status = base::write_file(file, text, {.mode = 0600, .overwrite = false});
-  secure_zero(key);
-  secure_zero(text);
+  crypto::secure_zero(key);
+  crypto::secure_zero(text);
   if (status.ok() || absl::IsAlreadyExists(status)) return absl::OkStatus();
   return file_error(file, base::view(status.message()));
 }
 
-std::optional<Secret> parse_key(std::string_view text) {
+std::optional<crypto::Secret> parse_key(std::string_view text) {
   if (text.ends_with('\n')) text.remove_suffix(1);
   if (text.ends_with('\r')) text.remove_suffix(1);
   return parse_hex(text, kPlatformKeySize);
 }
 
-absl::StatusOr<Secret> load_key_file(const std::filesystem::path& file) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Secret text, read_key_text(file));
+absl::StatusOr<crypto::Secret> load_key_file(const std::filesystem::path& file) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret text, read_key_text(file));
   auto key = parse_key(text.reveal());
   if (!key.has_value()) return file_error(file, "must contain exactly 64 hex digits");
   return *std::move(key);
 }
 
 absl::StatusOr<PlatformKey> load_platform_key_file(const std::filesystem::path& file) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Secret text, read_key_text(file));
+  BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret text, read_key_text(file));
   auto key = PlatformKey::parse(text.reveal());
   if (!key.has_value()) return file_error(file, kMalformedKey);
   return *std::move(key);
@@ -160,23 +156,23 @@ absl::StatusOr<PlatformKey> load_platform_key(const std::filesystem::path& file,
   return load_platform_key_file(file);
 }
 
-Secret derive_key(const Secret& key, std::string_view purpose) {
+crypto::Secret derive_key(const crypto::Secret& key, std::string_view purpose) {
   BOOKSTORE_CHECK(key.size() == kPlatformKeySize);
-  return hkdf_sha256(key.reveal(), "bookstore platform key v1", purpose, 32);
+  return crypto::hkdf_sha256(key.reveal(), "bookstore platform key v1", purpose, 32);
 }
 
 std::string key_check_value(const PlatformKey& platform_key) {
-  const Secret key = platform_key.lookup_key("key check");
-  return base::to_hex(hmac_sha256(key.reveal(), "bookstore key check v1"));
+  const crypto::Secret key = platform_key.lookup_key("key check");
+  return base::to_hex(crypto::hmac_sha256(key.reveal(), "bookstore key check v1"));
 }
 
-PlatformKey::PlatformKey(const Secret& first) {
+PlatformKey::PlatformKey(const crypto::Secret& first) {
   std::string lookup;
   lookup.reserve(kLookupPurposes.size() * kPlatformKeySize);
   for (const std::string_view purpose : kLookupPurposes)
     lookup += derive_key(first, purpose).reveal();
-  lookup_ = Secret(std::move(lookup));
-  versions_.push_back({.number = 1, .key = Secret(first.reveal())});
+  lookup_ = crypto::Secret(std::move(lookup));
+  versions_.push_back({.number = 1, .key = crypto::Secret(first.reveal())});
 }
 
 std::optional<PlatformKey> PlatformKey::parse(std::string_view text) {
@@ -206,23 +202,23 @@ std::optional<PlatformKey> PlatformKey::parse(std::string_view text) {
   return parsed;
 }
 
-Secret PlatformKey::to_text() const {
+crypto::Secret PlatformKey::to_text() const {
   std::string text;
   text.reserve(kKeyFileBytesMax);  // A reallocation would leave a copy in freed memory.
-  const auto add_line = [&](const std::string& label, const Secret& key) {
-    text.append(label).append(Secret(base::to_hex(key.reveal())).reveal()).append("\n");
+  const auto add_line = [&](const std::string& label, const crypto::Secret& key) {
+    text.append(label).append(crypto::Secret(base::to_hex(key.reveal())).reveal()).append("\n");
   };
   add_line("lookup ", lookup_);
   for (const Version& version : versions_)
     add_line(absl::StrCat("version ", version.number, " ", version.signs_from_ms, " "),
              version.key);
   text += "end\n";
-  return Secret(std::move(text));
+  return crypto::Secret(std::move(text));
 }
 
-Secret PlatformKey::lookup_key(std::string_view purpose) const {
+crypto::Secret PlatformKey::lookup_key(std::string_view purpose) const {
   const auto stored = [&](size_t index) {
-    return Secret(lookup_.reveal().substr(index * kPlatformKeySize, kPlatformKeySize));
+    return crypto::Secret(lookup_.reveal().substr(index * kPlatformKeySize, kPlatformKeySize));
   };
   for (size_t index = 1; index < kLookupPurposes.size(); ++index)
     if (kLookupPurposes[index] == purpose) return stored(index);
@@ -241,7 +237,7 @@ const PlatformKey::Version& PlatformKey::signing_version(base::WallMs now_ms) co
   return *signing;
 }
 
-absl::Status PlatformKey::add_version(Secret key, base::WallMs signs_from_ms) {
+absl::Status PlatformKey::add_version(crypto::Secret key, base::WallMs signs_from_ms) {
   BOOKSTORE_CHECK(key.size() == kPlatformKeySize);
   if (versions_.size() >= kKeyVersionsMax) {
     return absl::FailedPreconditionError(
@@ -249,7 +245,7 @@ absl::Status PlatformKey::add_version(Secret key, base::WallMs signs_from_ms) {
                      " versions, which is the limit; retire one first"));
   }
   // A move of `key` causes a false -Warray-bounds warning in GCC 12.
-  versions_.push_back({versions_.back().number + 1, signs_from_ms, Secret(key.reveal())});
+  versions_.push_back({versions_.back().number + 1, signs_from_ms, crypto::Secret(key.reveal())});
   return absl::OkStatus();
 }
 
@@ -271,4 +267,4 @@ absl::Status PlatformKey::retire(uint32_t number, base::WallMs now_ms) {
   return absl::OkStatus();
 }
 
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <sys/types.h>
-
 #include <cstdint>
 #include <filesystem>
 #include <optional>
@@ -13,7 +11,7 @@
 #include "base/clock.h"
 #include "crypto/secret.h"
 
-namespace bookstore::crypto {
+namespace bookstore::keys {
 
 inline constexpr size_t kPlatformKeySize = 32;
 inline constexpr size_t kKeyVersionsMax = 16;
@@ -29,20 +27,20 @@ class PlatformKey {
   struct Version {
     uint32_t number = 0;
     base::WallMs signs_from_ms = 0;  // The version verifies signatures before this time too.
-    Secret key;
+    crypto::Secret key;
   };
 
   // Makes `first`, which must have kPlatformKeySize bytes, version 1.
-  explicit PlatformKey(const Secret& first);
+  explicit PlatformKey(const crypto::Secret& first);
   // Parses the output of to_text(), or 64 hex digits, which are version 1. Returns nullopt for any
   // other input, including a truncated one.
   static std::optional<PlatformKey> parse(std::string_view text);
   // Returns the contents of a key file: a line "lookup HEX", a line "version NUMBER SIGNS_FROM_MS
   // HEX" for each version, and a line "end".
-  Secret to_text() const;
+  crypto::Secret to_text() const;
 
   // Returns a 32-byte key for `purpose` that is the same after every rotation.
-  Secret lookup_key(std::string_view purpose) const;
+  crypto::Secret lookup_key(std::string_view purpose) const;
   // Never empty, and ordered by number.
   const std::vector<Version>& versions() const { return versions_; }
   // Returns null if the version is unknown or retired.
@@ -52,20 +50,16 @@ class PlatformKey {
 
   // Adds `key`, which must have kPlatformKeySize bytes, as the newest version. Returns
   // FAILED_PRECONDITION if there are kKeyVersionsMax versions.
-  absl::Status add_version(Secret key, base::WallMs signs_from_ms);
+  absl::Status add_version(crypto::Secret key, base::WallMs signs_from_ms);
   // Deletes a version. Returns FAILED_PRECONDITION unless it exists and a newer one signs.
   absl::Status retire(uint32_t number, base::WallMs now_ms);
 
  private:
   PlatformKey() = default;
 
-  Secret lookup_;
+  crypto::Secret lookup_;
   std::vector<Version> versions_;
 };
-
-// Returns true if a file with this owner and mode may hold a secret: only its owner has access, or
-// root owns it and its group may read it. Kubernetes mounts Secrets in the second way.
-bool is_private_file(uid_t owner, mode_t mode);
 
 // Selects whether load_platform_key() fails or creates the key file when it does not exist.
 enum class IfMissing { kFail, kCreate };
@@ -88,20 +82,20 @@ absl::Status create_key_file(const std::filesystem::path& file);
 
 // Returns the first 4,096 bytes of a file that holds a secret. Applies the same file checks as
 // load_platform_key_file().
-absl::StatusOr<Secret> read_key_text(const std::filesystem::path& file);
+absl::StatusOr<crypto::Secret> read_key_text(const std::filesystem::path& file);
 
 // Loads a single key of 64 hex digits, such as the fraud key. Applies the same file checks as
 // load_platform_key_file().
-absl::StatusOr<Secret> load_key_file(const std::filesystem::path& file);
+absl::StatusOr<crypto::Secret> load_key_file(const std::filesystem::path& file);
 // Parses 64 hex digits with an optional trailing newline. Returns nullopt for any other input.
-std::optional<Secret> parse_key(std::string_view text);
+std::optional<crypto::Secret> parse_key(std::string_view text);
 
 // Derives a 32-byte key with HKDF. `purpose` is a fixed label, such as "customer token"; different
 // labels give independent keys. CHECK-fails unless `key` has kPlatformKeySize bytes.
-Secret derive_key(const Secret& key, std::string_view purpose);
+crypto::Secret derive_key(const crypto::Secret& key, std::string_view purpose);
 
 // Returns a fingerprint (64 hex digits) of the lookup key that reveals nothing about it. The
 // database stores it to detect a process that was started with another shop's key.
 std::string key_check_value(const PlatformKey& platform_key);
 
-}  // namespace bookstore::crypto
+}  // namespace bookstore::keys

@@ -1,6 +1,6 @@
 #include "money/currency.h"
 
-namespace bookstore::base {
+namespace bookstore::money {
 namespace {
 
 // Currency codes by number of decimal places, from ISO 4217 List One (SIX, 2025). Metals, funds,
@@ -27,4 +27,4 @@ std::optional<int> currency_decimals(std::string_view code) {
   return std::nullopt;
 }
 
-}  // namespace bookstore::base
+}  // namespace bookstore::money

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace bookstore::base {
+namespace bookstore::money {
 namespace {
 
 TEST(Currency, ReturnsDecimalsOnlyForCirculatingCurrencies) {
@@ -16,4 +16,4 @@ TEST(Currency, ReturnsDecimalsOnlyForCirculatingCurrencies) {
 }
 
 }  // namespace
-}  // namespace bookstore::base
+}  // namespace bookstore::money

@@ -2,7 +2,7 @@
 
 #include "money/currency.h"
 
-namespace bookstore::base {
+namespace bookstore::money {
 
 std::optional<Money> add(const Money& a, const Money& b) {
   int64_t sum = 0;
@@ -28,4 +28,4 @@ std::string format_money(const Money& money) {
   return money.currency + " " + format_amount(money);
 }
 
-}  // namespace bookstore::base
+}  // namespace bookstore::money

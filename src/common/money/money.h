@@ -4,7 +4,9 @@
 #include <optional>
 #include <string>
 
-namespace bookstore::base {
+#include "base/describe.h"
+
+namespace bookstore::money {
 
 // An amount of money as an integer number of minor units (such as cents) of an ISO 4217 currency.
 struct Money {
@@ -13,6 +15,7 @@ struct Money {
 
   friend bool operator==(const Money&, const Money&) = default;
 };
+BOOST_DESCRIBE_STRUCT(Money, (), (currency, minor))
 
 // Returns the sum, or nullopt on overflow or if the currencies differ.
 std::optional<Money> add(const Money& a, const Money& b);
@@ -26,4 +29,4 @@ std::string format_amount(const Money& money);
 // number of decimals comes from currency_decimals(), and is 2 for an unknown currency.
 std::string format_money(const Money& money);
 
-}  // namespace bookstore::base
+}  // namespace bookstore::money

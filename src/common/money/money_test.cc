@@ -4,7 +4,7 @@
 
 #include <limits>
 
-namespace bookstore::base {
+namespace bookstore::money {
 namespace {
 
 TEST(Money, ArithmeticFailsOnOverflowOrMixedCurrencies) {
@@ -23,4 +23,4 @@ TEST(Money, FormatUsesCurrencyDecimals) {
 }
 
 }  // namespace
-}  // namespace bookstore::base
+}  // namespace bookstore::money

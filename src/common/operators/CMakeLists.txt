@@ -2,7 +2,7 @@
 # operators: their tables and the audit log in PostgreSQL.
 bookstore_library(NAME operators_core LAYER 2
   HDRS authenticator.h token.h SRCS authenticator.cc token.cc
-  DEPS base crypto EXTERNAL absl)
+  DEPS base crypto keys EXTERNAL absl)
 
 bookstore_library(NAME operators LAYER 3
   HDRS access.h audit_log.h token_store.h SRCS access.cc audit_log.cc token_store.cc

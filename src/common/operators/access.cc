@@ -27,7 +27,7 @@ constexpr postgres::Statement kEndSessions{
 }  // namespace
 
 Access::Access(const std::string& conninfo, const crypto::Secret& file_token,
-               const crypto::KeyRing& platform_key, const base::Clock& clock, base::Random& random)
+               const keys::KeyRing& platform_key, const base::Clock& clock, base::Random& random)
     : clock_(clock),
       random_(random),
       pool_({conninfo, 1}, clock),

@@ -27,7 +27,7 @@ class Access {
   // is the secret in --admin-token-file; until the first read it is the only token. `platform_key`,
   // `clock` and `random` must outlive this object.
   Access(const std::string& conninfo, const crypto::Secret& file_token,
-         const crypto::KeyRing& platform_key, const base::Clock& clock, base::Random& random);
+         const keys::KeyRing& platform_key, const base::Clock& clock, base::Random& random);
   // Makes a last attempt to store what is pending.
   ~Access();
 

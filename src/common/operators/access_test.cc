@@ -42,7 +42,7 @@ class AccessTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  const crypto::KeyRing key_{crypto::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock_};
+  const keys::KeyRing key_{keys::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock_};
 };
 
 TEST_F(AccessTest, CreationAndRevocationApplyAfterNextReadAndAreAudited) {

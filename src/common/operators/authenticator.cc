@@ -24,7 +24,7 @@ Session Session::begin(base::WallMs now_ms, base::Random& random) {
           now_ms + kSessionMs};
 }
 
-Authenticator::Authenticator(const crypto::KeyRing& platform_key)
+Authenticator::Authenticator(const keys::KeyRing& platform_key)
     : platform_key_(platform_key),
       cookie_name_("bookstore_operator_" +
                    base::to_hex(platform_key.lookup_key("cookie name").reveal().substr(0, 4))) {}
@@ -43,7 +43,7 @@ void Authenticator::end_sessions(const std::vector<std::string>& ids, base::Wall
 
 std::optional<Identity> Authenticator::verify_token(std::string_view secret,
                                                     base::WallMs now_ms) const {
-  const auto bytes = crypto::parse_key(secret);
+  const auto bytes = keys::parse_key(secret);
   if (!bytes) return std::nullopt;
   auto token = active_token(crypto::sha256(bytes->reveal()), now_ms);
   if (!token) return std::nullopt;

@@ -39,7 +39,7 @@ struct Identity {
 class Authenticator {
  public:
   // `platform_key` signs the sessions, and must outlive this object.
-  explicit Authenticator(const crypto::KeyRing& platform_key);
+  explicit Authenticator(const keys::KeyRing& platform_key);
 
   void set_tokens(std::vector<Token> tokens);
   // Rejects the cookies of these sessions from now on. Each id is kept for kSessionMs.
@@ -64,7 +64,7 @@ class Authenticator {
  private:
   std::optional<Token> active_token(const std::string& hash, base::WallMs now_ms) const;
 
-  const crypto::KeyRing& platform_key_;
+  const keys::KeyRing& platform_key_;
   const std::string cookie_name_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<Token> tokens_;

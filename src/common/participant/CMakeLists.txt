@@ -1,7 +1,7 @@
 bookstore_library(NAME participant_core LAYER 2
   HDRS result.h
   SRCS result.cc
-  DEPS base causality
+  DEPS base causality ids
   EXTERNAL absl)
 
 bookstore_library(NAME participant LAYER 3

@@ -32,7 +32,7 @@ absl::Status validate_call(uint64_t fence, const std::vector<std::string_view>& 
   }
   std::set<std::string_view> seen;
   for (const std::string_view order_id : order_ids) {
-    if (!base::parse_order_id(order_id)) {
+    if (!ids::parse_order_id(order_id)) {
       return absl::InvalidArgumentError("the call contains a malformed order id");
     }
     if (!seen.insert(order_id).second) {

@@ -22,8 +22,9 @@ bookstore_library(NAME process LAYER 3
   HDRS checker_options.h clock_host.h command_line.h database_options.h file_watch.h health_routes.h key_watch.h policy_options.h process.h readiness.h service_manager.h transport_options.h version.h
   SRCS clock_host.cc command_line.cc file_watch.cc health_routes.cc key_watch.cc policy_options.cc process.cc readiness.cc service_manager.cc transport_options.cc
        "${CMAKE_CURRENT_BINARY_DIR}/version.cc"
-  DEPS base causality contracts crypto failure_policy_file json otlp postgres process_core resilience telemetry http rpc
+  DEPS base causality checkers contracts crypto failure_policy failure_policy_file http json otlp postgres
+       process_core resilience rpc telemetry
   EXTERNAL absl cli11 jemalloc threads)
 
-bookstore_test(NAME process_test DEPS configuration process
+bookstore_test(NAME process_test DEPS configuration failure_policy process
   SRCS clock_host_test.cc options_test.cc process_test.cc policy_options_test.cc readiness_test.cc transport_options_test.cc)

@@ -12,7 +12,7 @@ namespace bookstore::process {
 namespace {
 
 void report_invalid_policy(const absl::Status& status) {
-  auto& active_policy = resilience::ActivePolicy::of_process();
+  auto& active_policy = failure_policy::ActivePolicy::of_process();
   const std::string reason = base::str(status.message());
   active_policy.set_load_error(reason);
   telemetry::log(telemetry::Level::kError, "failure_policy_rejected",
@@ -20,8 +20,8 @@ void report_invalid_policy(const absl::Status& status) {
 }
 
 // Replaces the copy atomically. On failure removes the old copy, which may be more permissive.
-void save_copy(const resilience::FailurePolicy& policy, const std::string& copy) {
-  if (base::write_file(copy, json::write(resilience::to_json(policy))).ok()) return;
+void save_copy(const failure_policy::FailurePolicy& policy, const std::string& copy) {
+  if (base::write_file(copy, json::write(failure_policy::to_json(policy))).ok()) return;
   std::remove(copy.c_str());
   telemetry::log(telemetry::Level::kWarning, "failure_policy_copy_failed", {{"file", copy}});
 }
@@ -31,17 +31,17 @@ void save_copy(const resilience::FailurePolicy& policy, const std::string& copy)
 absl::Status PolicyOptions::apply(const Options& options) {
   file_ = options.text("failure-policy");
   copy_ = options.text("failure-policy-copy");
-  auto& active_policy = resilience::ActivePolicy::of_process();
+  auto& active_policy = failure_policy::ActivePolicy::of_process();
   if (file_.empty()) {
-    active_policy.use(resilience::built_in_failure_policy());
+    active_policy.use(failure_policy::built_in_failure_policy());
     return absl::OkStatus();
   }
   // Starts the watch before reading, so that a change right after the read is not missed.
   watch_.emplace(std::vector<std::filesystem::path>{file_}, [this] { reload(); });
-  if (auto policy = resilience::read_failure_policy(file_); policy.ok()) {
+  if (auto policy = failure_policy::read_failure_policy(file_); policy.ok()) {
     activate(*std::move(policy));
   } else {
-    auto last_good = resilience::read_failure_policy(copy_);
+    auto last_good = failure_policy::read_failure_policy(copy_);
     if (!last_good.ok()) return policy.status();
     active_policy.use(*std::move(last_good));
     report_invalid_policy(policy.status());
@@ -50,7 +50,7 @@ absl::Status PolicyOptions::apply(const Options& options) {
 }
 
 void PolicyOptions::add_monitoring(Readiness& readiness, telemetry::Registry& metrics) {
-  const auto& active_policy = resilience::ActivePolicy::of_process();
+  const auto& active_policy = failure_policy::ActivePolicy::of_process();
   readiness.add_warning("failure policy", [&active_policy] {
     const std::string reason = active_policy.load_error();
     return reason.empty()
@@ -67,15 +67,15 @@ void PolicyOptions::add_monitoring(Readiness& readiness, telemetry::Registry& me
 }
 
 void PolicyOptions::reload() {
-  auto policy = resilience::read_failure_policy(file_);
+  auto policy = failure_policy::read_failure_policy(file_);
   if (!policy.ok()) return report_invalid_policy(policy.status());
   telemetry::log(telemetry::Level::kInfo, "failure_policy_reloaded", {{"name", policy->name}});
   activate(*std::move(policy));
 }
 
-void PolicyOptions::activate(resilience::FailurePolicy policy) {
+void PolicyOptions::activate(failure_policy::FailurePolicy policy) {
   if (!copy_.empty()) save_copy(policy, copy_);
-  resilience::ActivePolicy::of_process().use(std::move(policy));
+  failure_policy::ActivePolicy::of_process().use(std::move(policy));
 }
 
 }  // namespace bookstore::process

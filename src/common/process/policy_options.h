@@ -4,18 +4,18 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "failure_policy/failure_policy.h"
 #include "process/file_watch.h"
 #include "process/options.h"
 #include "process/readiness.h"
-#include "failure_policy/failure_policy.h"
 #include "telemetry/metrics.h"
 
 namespace bookstore::process {
 
 // Handles --failure-policy for Process. The failure policy holds the deadlines, retries and circuit
-// breaker settings of calls to other services (failure_policy/failure_policy.h). This class activates,
-// process-wide, the built-in policy or that of a file, which a background thread reloads when it
-// changes. Not thread-safe.
+// breaker settings of calls to other services (failure_policy/failure_policy.h). This class
+// activates, process-wide, the built-in policy or that of a file, which a background thread reloads
+// when it changes. Not thread-safe.
 class PolicyOptions {
  public:
   // Activates the policy. If the file is invalid, falls back to the
@@ -30,7 +30,7 @@ class PolicyOptions {
   // Reloads the file. An invalid file leaves the active policy unchanged and is reported in the log
   // and by GET /admin/v1/policy.
   void reload();
-  void activate(resilience::FailurePolicy policy);
+  void activate(failure_policy::FailurePolicy policy);
 
   std::string file_;
   // Path of this process's copy of the last valid policy, so that it can restart while `file_` is

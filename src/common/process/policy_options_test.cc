@@ -12,8 +12,8 @@
 #include "base/deadline.h"
 #include "base/status.h"
 #include "configuration/option_table.h"
-#include "json/json.h"
 #include "failure_policy/policy_file.h"
+#include "json/json.h"
 #include "tests/fakes/telemetry/captured_log.h"
 
 namespace bookstore::process {
@@ -33,10 +33,10 @@ class PolicyOptionsTest : public ::testing::Test {
   }
 
   void write(const std::string& name, int64_t small_minor) const {
-    resilience::FailurePolicy policy = resilience::built_in_failure_policy();
+    failure_policy::FailurePolicy policy = failure_policy::built_in_failure_policy();
     policy.name = name;
     policy.small_order_max_minor = small_minor;
-    std::ofstream(file_) << json::write(resilience::to_json(policy));
+    std::ofstream(file_) << json::write(failure_policy::to_json(policy));
   }
   // Simulates a process start with the policy file. Returns the error message, or "" on success.
   std::string start() {
@@ -51,7 +51,7 @@ class PolicyOptionsTest : public ::testing::Test {
   }
 
   const base::SystemClock clock_;
-  resilience::ActivePolicy& active_policy_ = resilience::ActivePolicy::of_process();
+  failure_policy::ActivePolicy& active_policy_ = failure_policy::ActivePolicy::of_process();
   const std::filesystem::path folder_ =
       std::filesystem::temp_directory_path() / ("policy_options." + std::to_string(getpid()));
   const std::filesystem::path file_ = folder_ / "policy.json";

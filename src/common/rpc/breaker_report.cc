@@ -6,19 +6,19 @@
 namespace bookstore::rpc {
 namespace {
 
-void log_change(const resilience::FailurePolicy::Target& target,
+void log_change(const failure_policy::FailurePolicy::Target& target,
                 const resilience::CircuitBreaker::Change& change, const absl::Status& last) {
   if (change.to == resilience::CircuitBreaker::State::kClosed) {
     telemetry::log(telemetry::Level::kInfo, "breaker_closed",
                    {{"peer", target.first},
-                    {"traffic_class", std::string(resilience::to_text(target.second))},
+                    {"traffic_class", std::string(failure_policy::to_text(target.second))},
                     {"open_ms", std::to_string(change.duration_ms)},
                     {"rejected", std::to_string(change.rejected)}});
     return;
   }
   telemetry::log(telemetry::Level::kWarning, "breaker_opened",
                  {{"peer", target.first},
-                  {"traffic_class", std::string(resilience::to_text(target.second))},
+                  {"traffic_class", std::string(failure_policy::to_text(target.second))},
                   {"calls", std::to_string(change.calls)},
                   {"failures", std::to_string(change.failures)},
                   {"slow", std::to_string(change.slow)},
@@ -28,8 +28,8 @@ void log_change(const resilience::FailurePolicy::Target& target,
 
 }  // namespace
 
-void BreakerChanges::record(const resilience::FailurePolicy::Target& target, base::WallMs now_ms,
-                            const resilience::CircuitBreaker::Change& change,
+void BreakerChanges::record(const failure_policy::FailurePolicy::Target& target,
+                            base::WallMs now_ms, const resilience::CircuitBreaker::Change& change,
                             const absl::Status& last) {
   log_change(target, change, last);
   const std::lock_guard lock(mutex_);

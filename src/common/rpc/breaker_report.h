@@ -7,8 +7,8 @@
 
 #include "absl/status/status.h"
 #include "base/clock.h"
-#include "resilience/circuit_breaker.h"
 #include "failure_policy/failure_policy.h"
+#include "resilience/circuit_breaker.h"
 
 namespace bookstore::rpc {
 
@@ -24,7 +24,7 @@ struct BreakerReport {
   std::string peer;  // The called service, such as "fraud".
   std::string name;  // Its instance, such as "fraud-2".
   std::string address;
-  resilience::TrafficClass traffic_class = resilience::TrafficClass::kCheckout;
+  failure_policy::TrafficClass traffic_class = failure_policy::TrafficClass::kCheckout;
   resilience::CircuitBreaker::Snapshot snapshot;
   bool by_operator = false;     // An operator has overridden the breaker's mode.
   base::WallMs since_ms = 0;    // snapshot.since_ms as wall time; 0 if that is empty.
@@ -37,7 +37,7 @@ struct BreakerReport {
 class BreakerChanges {
  public:
   // `last` is the status of the call that caused the change.
-  void record(const resilience::FailurePolicy::Target& target, base::WallMs now_ms,
+  void record(const failure_policy::FailurePolicy::Target& target, base::WallMs now_ms,
               const resilience::CircuitBreaker::Change& change, const absl::Status& last);
   std::vector<BreakerReport::Change> latest() const;
 

@@ -22,7 +22,7 @@ void read_calls(const common::v1::BreakerCalls& from, Counted& to) {
 template <class Value, size_t kCount>
 std::optional<Value> value_named(const std::array<Value, kCount>& values, std::string_view name) {
   for (const Value value : values) {
-    if (resilience::to_text(value) == name) return value;
+    if (to_text(value) == name) return value;
   }
   return std::nullopt;
 }
@@ -32,7 +32,7 @@ std::optional<Value> value_named(const std::array<Value, kCount>& values, std::s
 common::v1::Breaker write_breaker(const BreakerReport& report) {
   common::v1::Breaker breaker;
   breaker.set_target(report.peer);
-  breaker.set_traffic_class(std::string(resilience::to_text(report.traffic_class)));
+  breaker.set_traffic_class(std::string(failure_policy::to_text(report.traffic_class)));
   breaker.set_name(report.name);
   breaker.set_address(report.address);
   breaker.set_state(std::string(resilience::to_text(report.snapshot.state)));
@@ -53,7 +53,7 @@ common::v1::Breaker write_breaker(const BreakerReport& report) {
 }
 
 std::optional<BreakerReport> read_breaker(const common::v1::Breaker& breaker) {
-  const auto traffic_class = value_named(resilience::kTrafficClasses, breaker.traffic_class());
+  const auto traffic_class = value_named(failure_policy::kTrafficClasses, breaker.traffic_class());
   const auto state = value_named(CircuitBreaker::kStates, breaker.state());
   if (!traffic_class || !state) return std::nullopt;
   BreakerReport report;

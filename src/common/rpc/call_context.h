@@ -5,8 +5,8 @@
 #include <string>
 
 #include "base/deadline.h"
-#include "checkers/order_registry.h"
 #include "causality/recorder.h"
+#include "checkers/order_registry.h"
 
 namespace bookstore::rpc {
 
@@ -15,7 +15,7 @@ namespace bookstore::rpc {
 // those are counted separately.
 struct OrderScope {
   std::string order_id;
-  causality::Epoch epoch;
+  checkers::Epoch epoch;
   std::shared_ptr<causality::Recorder> recorder;
 
   // Records a local event, if there is a recorder.

@@ -10,9 +10,9 @@ namespace bookstore::rpc {
 namespace {
 
 namespace wire = ::bookstore::clean_up::v1;
-using causality::OrderLifecycle;
-using causality::OrderRegistry;
 using causality::VectorClock;
+using checkers::OrderLifecycle;
+using checkers::OrderRegistry;
 
 constexpr int kOrdersMax = 32;
 
@@ -111,7 +111,7 @@ void export_metrics(const OrderRegistry& registry, telemetry::Registry& metrics)
 
 }  // namespace
 
-void add_clean_up(Server& server, causality::OrderRegistry& registry, telemetry::Registry& metrics,
+void add_clean_up(Server& server, checkers::OrderRegistry& registry, telemetry::Registry& metrics,
                   OnDropped on_dropped) {
   if (on_dropped) registry.on_dropped(std::move(on_dropped));
   // These handlers never block, so they run directly on gRPC's threads.

@@ -72,7 +72,7 @@ class CleanUpTest : public ::testing::Test {
   base::SystemRandom random_;
   telemetry::Registry metrics_;
   std::function<void()> check_;
-  causality::OrderRegistry registry_{{.host = "verification"}, clock_};
+  checkers::OrderRegistry registry_{{.host = "verification"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   Server server_{{.listen = "127.0.0.1:0"}, clock_, &registry_};

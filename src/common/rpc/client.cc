@@ -96,8 +96,8 @@ class Client::Impl : public std::enable_shared_from_this<Client::Impl> {
 // breaker.
 class Client::Impl::Attempts final : public Call, public std::enable_shared_from_this<Attempts> {
  public:
-  Attempts(std::shared_ptr<Impl> client, resilience::TrafficClass traffic_class, std::string method,
-           std::string name, grpc::ByteBuffer request, CallOptions options)
+  Attempts(std::shared_ptr<Impl> client, failure_policy::TrafficClass traffic_class,
+           std::string method, std::string name, grpc::ByteBuffer request, CallOptions options)
       : client_(std::move(client)),
         traffic_class_(traffic_class),
         instance_(client_->instances_.find(options.instance)),
@@ -194,7 +194,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     was_unreachable_ = instance_->unreachable();
     if (options_.order.recorder == nullptr) ++instance_->counters.without_order;
     const base::SteadyMs now_ms = client_->clock_.steady_ms();
-    resilience::Guard& guard = guard_entry().guard;
+    failure_policy::Guard& guard = guard_entry().guard;
     guard.refresh(now_ms);
     shortened_ = guard.mandatory() && has_alternative();
     const bool uncapped = options_.long_poll || (guard.mandatory() && !shortened_);
@@ -418,7 +418,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   }
 
   const std::shared_ptr<Impl> client_;
-  const resilience::TrafficClass traffic_class_;
+  const failure_policy::TrafficClass traffic_class_;
   std::shared_ptr<Instance> instance_;  // Target of the current attempt.
   bool was_unreachable_ = false;        // State of the instance at admission.
   bool deadline_near_ = false;
@@ -450,7 +450,7 @@ Client::~Client() {
 }
 
 CallHandle Client::start(const char* service, const char* name,
-                         resilience::TrafficClass traffic_class,
+                         failure_policy::TrafficClass traffic_class,
                          const google::protobuf::MessageLite& request,
                          google::protobuf::MessageLite* reply, CallOptions options,
                          std::function<void(absl::Status)> done) {
@@ -461,7 +461,7 @@ CallHandle Client::start(const char* service, const char* name,
 }
 
 absl::Status Client::start_and_wait(const char* service, const char* name,
-                                    resilience::TrafficClass traffic_class,
+                                    failure_policy::TrafficClass traffic_class,
                                     const google::protobuf::MessageLite& request,
                                     google::protobuf::MessageLite* reply, CallOptions options) {
   absl::Status result;
@@ -502,7 +502,7 @@ size_t Client::available_peers() const {
 
 std::string Client::choose(std::string_view avoid) const {
   Instances& instances = impl_->instances_;
-  return instances.choose(resilience::TrafficClass::kCheckout, instances.find(avoid).get())
+  return instances.choose(failure_policy::TrafficClass::kCheckout, instances.find(avoid).get())
       ->address();
 }
 

@@ -55,9 +55,9 @@ class Client {
     // `peer`.
     std::string role = {};
     std::shared_ptr<const Transport> transport = Transport::of_process();
-    const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
+    const failure_policy::ActivePolicy* policies = &failure_policy::ActivePolicy::of_process();
     // The breaker of this class is always reported; the others only once used or overridden.
-    resilience::TrafficClass main_traffic_class = resilience::TrafficClass::kCheckout;
+    failure_policy::TrafficClass main_traffic_class = failure_policy::TrafficClass::kCheckout;
     Discovery::Config discovery = {};
   };
   // `calls` includes calls that were never sent, hedged requests and retries at another instance.
@@ -139,12 +139,13 @@ class Client {
 
  private:
   class Impl;
-  CallHandle start(const char* service, const char* name, resilience::TrafficClass traffic_class,
+  CallHandle start(const char* service, const char* name,
+                   failure_policy::TrafficClass traffic_class,
                    const google::protobuf::MessageLite& request,
                    google::protobuf::MessageLite* reply, CallOptions options,
                    std::function<void(absl::Status)> done);
   absl::Status start_and_wait(const char* service, const char* name,
-                              resilience::TrafficClass traffic_class,
+                              failure_policy::TrafficClass traffic_class,
                               const google::protobuf::MessageLite& request,
                               google::protobuf::MessageLite* reply, CallOptions options);
   std::shared_ptr<Impl> impl_;

@@ -89,7 +89,7 @@ class SlowProxy {
 TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
   const base::SystemClock clock;
   base::SystemRandom random;
-  causality::OrderRegistry registry({.host = "fraud"}, clock);
+  checkers::OrderRegistry registry({.host = "fraud"}, clock);
   Server server({.listen = "127.0.0.1:0"}, clock, &registry);
   server.handle(fraud::kReport, [](ServerCall&, const fraud::ReportRequest&) {
     return absl::StatusOr<fraud::ReportReply>(fraud::ReportReply());

@@ -9,9 +9,9 @@
 namespace bookstore::rpc {
 namespace {
 
+using failure_policy::Guard;
+using failure_policy::TrafficClass;
 using resilience::CircuitBreaker;
-using resilience::Guard;
-using resilience::TrafficClass;
 
 constexpr base::DurationMs kFailedLogIntervalMs = 5'000;  // Log throttle, per peer.
 

@@ -15,9 +15,9 @@
 
 namespace bookstore::rpc {
 
-// The resilience::Guard objects (deadline, circuit breaker and retry budget) that a client keeps
-// for one server process, one per traffic class, with their logging and reports. Internal to rpc.
-// Thread-safe.
+// The failure_policy::Guard objects (deadline, circuit breaker and retry budget) that a client
+// keeps for one server process, one per traffic class, with their logging and reports. Internal to
+// rpc. Thread-safe.
 class Guards {
  public:
   // `config` must outlive this object. `peer` is one of its instances.
@@ -25,14 +25,14 @@ class Guards {
          base::Random& random);
 
   struct Entry {
-    resilience::Guard guard;
+    failure_policy::Guard guard;
     BreakerChanges changes = {};
     std::atomic<bool> used{false};
   };
   // Returns the entry of a traffic class and marks it as used, so that reports() includes it.
-  Entry& of(resilience::TrafficClass traffic_class);
+  Entry& of(failure_policy::TrafficClass traffic_class);
   // Returns whether the breaker of that traffic class would admit a call now.
-  bool would_admit(resilience::TrafficClass traffic_class, base::SteadyMs now_ms) const;
+  bool would_admit(failure_policy::TrafficClass traffic_class, base::SteadyMs now_ms) const;
 
   // The result of an admitted call.
   struct CallResult {
@@ -59,7 +59,7 @@ class Guards {
   const Client::Peer peer_;
   const base::Clock& clock_;
   base::Random& random_;
-  std::array<Entry, resilience::kTrafficClasses.size()> entries_;
+  std::array<Entry, failure_policy::kTrafficClasses.size()> entries_;
 };
 
 }  // namespace bookstore::rpc

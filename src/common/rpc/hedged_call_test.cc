@@ -56,8 +56,8 @@ class HedgedCallTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  resilience::ActivePolicy policies_{
-      {.calls = {{{"verification", resilience::TrafficClass::kCheckout},
+  failure_policy::ActivePolicy policies_{
+      {.calls = {{{"verification", failure_policy::TrafficClass::kCheckout},
                   {.retry_percent = 0, .hedge_after_ms = 5}}}}};
   Server server_{{.listen = "127.0.0.1:0"}, clock_};
   base::Mailbox<std::shared_ptr<Respond>> arrived_;

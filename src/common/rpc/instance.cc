@@ -148,7 +148,7 @@ std::shared_ptr<Instance> Instances::find(std::string_view address) const {
   return nullptr;
 }
 
-std::shared_ptr<Instance> Instances::choose(resilience::TrafficClass traffic_class,
+std::shared_ptr<Instance> Instances::choose(failure_policy::TrafficClass traffic_class,
                                             const Instance* avoid) {
   const auto all = known();
   if (all->size() == 1) return all->front();

@@ -80,7 +80,8 @@ class Instances {
   std::shared_ptr<Instance> find(std::string_view address) const;
   // Picks the instance for a call of that traffic class (rpc/load_balancer.h). `avoid`, which may
   // be null, is chosen only as a last resort.
-  std::shared_ptr<Instance> choose(resilience::TrafficClass traffic_class, const Instance* avoid);
+  std::shared_ptr<Instance> choose(failure_policy::TrafficClass traffic_class,
+                                   const Instance* avoid);
 
   // See Client::names() and Client::counters().
   std::vector<std::string> names() const;

@@ -64,7 +64,7 @@ class InstancesTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SeededRandom random_{1};
-  resilience::ActivePolicy policies_;
+  failure_policy::ActivePolicy policies_;
   std::atomic<bool> slow_{false};
   std::atomic<int> down_{-1};
   std::array<std::atomic<int>, 2> calls_{};
@@ -113,8 +113,8 @@ TEST_F(InstancesTest, PinnedCallToUnreachableInstanceIsNotRetried) {
 }
 
 TEST_F(InstancesTest, MandatoryCallSucceedsIfAllInstancesAreSlow) {
-  resilience::FailurePolicy policy;
-  policy.calls[{"fraud", resilience::TrafficClass::kCheckout}] = {
+  failure_policy::FailurePolicy policy;
+  policy.calls[{"fraud", failure_policy::TrafficClass::kCheckout}] = {
       .deadline_ms = 1'000, .retries = 0, .mandatory = true};
   policies_.use(policy);
   slow_ = true;

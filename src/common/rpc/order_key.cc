@@ -9,7 +9,7 @@ std::string key_text(const common::v1::OrderKey& order) {
   return key_text(order.order_id(), {order.attempt(), order.restart()});
 }
 
-std::string key_text(const std::string& order_id, causality::Epoch epoch) {
+std::string key_text(const std::string& order_id, checkers::Epoch epoch) {
   return absl::StrCat(order_id, "/", epoch.attempt, "/", epoch.restart);
 }
 

@@ -13,7 +13,7 @@ namespace bookstore::rpc {
 
 // Returns the map key "<order id>/<attempt>/<restart>".
 std::string key_text(const common::v1::OrderKey& order);
-std::string key_text(const std::string& order_id, causality::Epoch epoch);
+std::string key_text(const std::string& order_id, checkers::Epoch epoch);
 
 // A call to a checker names its order twice: in the message, and in the metadata that carries the
 // vector clock. Returns InvalidArgument `order_mismatch` if they differ or the message names none.

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/order_lifecycle.h"
 #include "causality/vector_clock.h"
+#include "checkers/order_lifecycle.h"
 
 namespace bookstore::rpc {
 
@@ -13,7 +13,7 @@ namespace bookstore::rpc {
 // the order's checks this is) and the sender's vector clock.
 struct OrderMetadata {
   std::string order_id;
-  causality::Epoch epoch;
+  checkers::Epoch epoch;
   causality::VectorClock clock;
 };
 std::string encode_order(const OrderMetadata& order);

@@ -54,7 +54,7 @@ class RpcTest : public ::testing::Test {
   CallOptions within(base::DurationMs duration_ms) {
     return {.deadline = base::Deadline::after(clock_, duration_ms)};
   }
-  CallOptions options_for_order(const std::string& order_id, causality::Epoch epoch = {1, 0}) {
+  CallOptions options_for_order(const std::string& order_id, checkers::Epoch epoch = {1, 0}) {
     CallOptions options = within(5'000);
     options.order = {order_id, epoch, recorder_};
     return options;
@@ -78,7 +78,7 @@ class RpcTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  causality::OrderRegistry registry_{{.host = "fraud"}, clock_};
+  checkers::OrderRegistry registry_{{.host = "fraud"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   std::unique_ptr<Server> server_;
@@ -231,7 +231,7 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
   EXPECT_EQ(recorder_->events().back().text, "CheckCard failed DEADLINE_EXCEEDED");
   // The server's history contains the reply that the client never received. The second call may not
   // have arrived at all.
-  causality::OrderRegistry::Sealed sealed;
+  checkers::OrderRegistry::Sealed sealed;
   const auto deadline = base::Deadline::after(clock_, 5'000);
   while (sealed.events.empty() && !deadline.passed(clock_)) {
     sealed = *registry_.seal("ord_1", 1, recorder_->clock());  // Busy until the handlers return.
@@ -353,7 +353,7 @@ TEST_F(RpcTest, BackgroundFailuresDoNotOpenCheckoutBreaker) {
   const auto breakers = client_->breakers();
   ASSERT_EQ(breakers.size(), 2u);
   EXPECT_EQ(breakers[0].snapshot.state, resilience::CircuitBreaker::State::kClosed);
-  EXPECT_EQ(breakers[1].traffic_class, resilience::TrafficClass::kBackground);
+  EXPECT_EQ(breakers[1].traffic_class, failure_policy::TrafficClass::kBackground);
   EXPECT_EQ(breakers[1].snapshot.state, resilience::CircuitBreaker::State::kOpen);
 }
 
@@ -364,7 +364,7 @@ TEST_F(RpcTest, FailedRefundsDoNotOpenTheBreakerOfAuthorise) {
     EXPECT_FALSE(client_->call_and_wait(contracts::payment::kSyncRefunds, {}, within(500)).ok());
   const auto breakers = client_->breakers();
   ASSERT_EQ(breakers.size(), 3u);
-  EXPECT_EQ(breakers[1].traffic_class, resilience::TrafficClass::kExecution);
+  EXPECT_EQ(breakers[1].traffic_class, failure_policy::TrafficClass::kExecution);
   EXPECT_EQ(breakers[1].snapshot.state, resilience::CircuitBreaker::State::kClosed);
   EXPECT_EQ(breakers[2].snapshot.state, resilience::CircuitBreaker::State::kOpen);
 }
@@ -373,10 +373,10 @@ TEST_F(RpcTest, PeerRecoveryIsLoggedWithDowntime) {
   const telemetry::CapturedLog log;
   serve([](ServerCall&) { return checked_card(); });
   const std::string address = "127.0.0.1:" + std::to_string(port_);
-  resilience::FailurePolicy policy;
-  policy.calls[{"fraud", resilience::TrafficClass::kCheckout}].breaker = {
+  failure_policy::FailurePolicy policy;
+  policy.calls[{"fraud", failure_policy::TrafficClass::kCheckout}].breaker = {
       .calls_min = 2, .slow_ms = 60'000, .open_min_ms = 1};
-  const resilience::ActivePolicy policies(policy);
+  const failure_policy::ActivePolicy policies(policy);
   Client client({.peer = "fraud", .addresses = {address}, .policies = &policies}, clock_, random_);
   const auto call_succeeds = [&] {
     return client.call_and_wait(verification::kCheckCard, {}, within(500)).ok();

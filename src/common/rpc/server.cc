@@ -21,7 +21,7 @@
 #include "base/check.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/status.h"
-#include "resilience/adaptive_limit.h"
+#include "failure_policy/adaptive_limit.h"
 #include "rpc/call_span.h"
 #include "rpc/caller.h"
 #include "rpc/connection/keepalive.h"
@@ -89,7 +89,7 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
 
   // Decodes the order metadata and, if there is an order registry, records the receive event. Init
   // creates the order's state; every Init request has an issued_at_ms field for that purpose.
-  absl::Status admit(causality::OrderRegistry* registry,
+  absl::Status admit(checkers::OrderRegistry* registry,
                      const google::protobuf::MessageLite& request) {
     const std::string bytes = metadata_of(*context_, kOrderKey);
     if (bytes.empty()) return absl::OkStatus();
@@ -159,7 +159,7 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   const base::Deadline deadline_;
   telemetry::Span span_;
   OrderScope order_;
-  causality::OrderRegistry::Call activity_;
+  checkers::OrderRegistry::Call activity_;
   causality::VectorClock incoming_;
   std::optional<causality::VectorClock> reply_clock_;
   std::atomic<bool> cancelled_{false};
@@ -192,16 +192,16 @@ class ByteService final : public grpc::Service {
 
 class Server::Impl {
  public:
-  Impl(Config config, const base::Clock& clock, causality::OrderRegistry* registry)
+  Impl(Config config, const base::Clock& clock, checkers::OrderRegistry* registry)
       : config_(std::move(config)),
         clock_(clock),
         registry_(registry),
-        limit_(resilience::AdaptiveLimit::for_pool(config_.threads, config_.queue_capacity)),
+        limit_(failure_policy::AdaptiveLimit::for_pool(config_.threads, config_.queue_capacity)),
         pool_("rpc", config_.threads, config_.queue_capacity) {}
 
   ~Impl() { shutdown(base::Deadline::after(clock_, 0)); }
 
-  void add(const char* service, const char* name, resilience::TrafficClass traffic_class,
+  void add(const char* service, const char* name, failure_policy::TrafficClass traffic_class,
            std::span<const std::string_view> callers, bool blocking, MakeRequest make_request,
            Invoke invoke) {
     BOOKSTORE_CHECK(server_ == nullptr, "handlers are added before start");
@@ -299,7 +299,7 @@ class Server::Impl {
     std::string name;
     std::string full_name;
     bool blocking;
-    resilience::TrafficClass traffic_class;
+    failure_policy::TrafficClass traffic_class;
     std::span<const std::string_view> callers;  // Roles that may call the method.
     MethodCounters& served;
     MakeRequest make_request;
@@ -347,8 +347,8 @@ class Server::Impl {
     };
     if (!handler.blocking) {
       run();
-    } else if (!resilience::submit_within(limit_, pool_, handler.traffic_class, clock_,
-                                          std::move(run))) {
+    } else if (!failure_policy::submit_within(limit_, pool_, handler.traffic_class, clock_,
+                                              std::move(run))) {
       ++overloaded_;
       telemetry::Throttle("server_overloaded", call->name(), kOverloadedLogIntervalMs)
           .log(telemetry::Level::kWarning, {{"method", call->name()},
@@ -382,8 +382,8 @@ class Server::Impl {
 
   const Config config_;
   const base::Clock& clock_;
-  causality::OrderRegistry* const registry_;
-  resilience::AdaptiveLimit limit_;
+  checkers::OrderRegistry* const registry_;
+  failure_policy::AdaptiveLimit limit_;
   base::WorkerPool pool_;
   std::map<std::string, std::set<std::string>> handled_;
   std::map<std::string, ByteService> services_;
@@ -393,12 +393,12 @@ class Server::Impl {
   std::atomic<base::SteadyMs> drain_ends_ms_{kNotDraining};
 };
 
-Server::Server(Config config, const base::Clock& clock, causality::OrderRegistry* registry)
+Server::Server(Config config, const base::Clock& clock, checkers::OrderRegistry* registry)
     : impl_(std::make_unique<Impl>(std::move(config), clock, registry)) {}
 
 Server::~Server() = default;
 
-void Server::add(const char* service, const char* name, resilience::TrafficClass traffic_class,
+void Server::add(const char* service, const char* name, failure_policy::TrafficClass traffic_class,
                  std::span<const std::string_view> callers, bool blocking, MakeRequest make_request,
                  Invoke invoke) {
   impl_->add(service, name, traffic_class, callers, blocking, std::move(make_request),

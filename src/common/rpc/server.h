@@ -47,7 +47,7 @@ class ServerCall {
 // - With mutual TLS, each method is restricted to the roles in its `callers`. The health service
 //   accepts any valid certificate.
 // - Handlers registered with handle() run on a bounded pool and may block. Calls above the
-//   concurrency limit (resilience::AdaptiveLimit) fail at once with RESOURCE_EXHAUSTED
+//   concurrency limit (failure_policy::AdaptiveLimit) fail at once with RESOURCE_EXHAUSTED
 //   `overloaded`.
 // - With an order registry (per-order state and event history), the server records the receive and
 //   send events and returns the vector clock for every call that carries order metadata, so
@@ -70,7 +70,7 @@ class Server {
     uint64_t calls = 0, failures = 0, overloaded = 0, without_order = 0;
   };
   // The order registry may be null. It and `clock` must outlive the server.
-  Server(Config config, const base::Clock& clock, causality::OrderRegistry* registry = nullptr);
+  Server(Config config, const base::Clock& clock, checkers::OrderRegistry* registry = nullptr);
   // Calls shutdown() with an expired deadline.
   ~Server();
   Server(const Server&) = delete;
@@ -142,7 +142,7 @@ class Server {
   using MakeRequest = std::function<std::unique_ptr<google::protobuf::MessageLite>()>;
   using Invoke = std::function<void(const std::shared_ptr<ServerCall>&,
                                     google::protobuf::MessageLite*, const Respond&)>;
-  void add(const char* service, const char* name, resilience::TrafficClass traffic_class,
+  void add(const char* service, const char* name, failure_policy::TrafficClass traffic_class,
            std::span<const std::string_view> callers, bool blocking, MakeRequest make_request,
            Invoke invoke);
   class Impl;

@@ -5,7 +5,7 @@
 #include "validation/postal_code.h"
 #include "validation/text.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 constexpr LineErrors kLine1 =
@@ -67,4 +67,4 @@ FieldErrors check_address(const Address& address) {
   return territory_errors.empty() ? territory_errors : errors;
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

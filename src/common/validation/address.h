@@ -4,7 +4,7 @@
 
 #include "validation/field_error.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // A billing or shipping address as the shopper entered it. The fields do not own their data.
 struct Address {
@@ -24,4 +24,4 @@ struct Address {
 // Thread-safe.
 FieldErrors check_address(const Address& address);
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

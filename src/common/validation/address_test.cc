@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 using Texts = std::vector<std::string>;
@@ -185,4 +185,4 @@ TEST(Address, RejectsLongLinesAndControlCharacters) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -25,7 +25,7 @@ void operator delete(void* memory, size_t) noexcept {
   std::free(memory);
 }
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 constexpr base::WallMs kNow = 1'795'000'000'000;
@@ -90,4 +90,4 @@ TEST(Allocation, RepeatedAddressAndCustomerChecksDoNotAllocate) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

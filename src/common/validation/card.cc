@@ -6,7 +6,7 @@
 #include "validation/card_brand.h"
 #include "validation/text.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 constexpr base::DurationMs kHourMs = 3'600'000;
@@ -152,4 +152,4 @@ CardVerdict check_card(const Card& card, base::WallMs now_ms) {
   return verdict;
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

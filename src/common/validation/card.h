@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "validation/field_error.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // The card fields of a checkout, as validated before payment. The fields do not own their data. The
 // functions in this file are thread-safe.
@@ -41,4 +41,4 @@ bool luhn_valid(std::string_view number);
 // of 12 to 19 digits.
 std::string_view last_four_digits(std::string_view number);
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

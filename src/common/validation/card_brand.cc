@@ -5,7 +5,7 @@
 #include <initializer_list>
 #include <iterator>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 constexpr uint32_t lengths(std::initializer_list<int> values) {
@@ -47,7 +47,7 @@ constexpr uint32_t kVerveLengths = lengths({16, 18, 19});
 
 constexpr auto kRanges = std::to_array<IinRange>({
 // clang-format off
-#include "transaction_verification/iin_ranges.inc"
+#include "validation/iin_ranges.inc"
     // clang-format on
 });
 
@@ -124,4 +124,4 @@ const IinRange* find_iin_range(std::string_view number) {
   return std::prev(after)->range;
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // A card brand (network), identified by the issuer identification number (IIN) at the start of a
 // card number. Used by check_card(). The tables are immutable and the functions are thread-safe.
@@ -35,4 +35,4 @@ std::span<const IinRange> iin_ranges();
 // the first eight characters, which must be digits. A shorter number is padded with zeros.
 const IinRange* find_iin_range(std::string_view number);
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 std::string_view brand_of(std::string_view number) {
@@ -131,4 +131,4 @@ TEST(CardBrand, AllowedLengthsMatchBrand) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -9,7 +9,7 @@
 
 #include "validation/card_brand.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 constexpr base::DurationMs kHourMs = 3'600'000;
@@ -308,4 +308,4 @@ TEST(HolderName, IsOptionalAndRejectsCardNumbers) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -7,7 +7,7 @@
 #include "validation/postal_pattern.h"
 #include "validation/text.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 struct Territory {
@@ -16,7 +16,7 @@ struct Territory {
   std::string_view code;
 };
 
-#include "transaction_verification/address_tables.inc"
+#include "validation/address_tables.inc"
 
 template <class Row>
 constexpr bool by_country(const Row& row, const Row& other) {
@@ -159,4 +159,4 @@ const AddressRule* find_territory(std::string_view country, std::string_view reg
   return nullptr;
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

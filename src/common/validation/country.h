@@ -5,7 +5,7 @@
 
 #include "validation/field_error.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // Per-country address rules, used by check_address(). The tables are immutable and the functions
 // are thread-safe.
@@ -64,4 +64,4 @@ bool may_be_in_region(std::string_view country, std::string_view name, std::stri
 // `country` (Puerto Rico, Åland, Hong Kong). Returns null for any other region.
 const AddressRule* find_territory(std::string_view country, std::string_view region);
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

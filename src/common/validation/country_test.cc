@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 TEST(Country, ClassifiesAssignedWithdrawnAndUnknownCodes) {
@@ -74,4 +74,4 @@ TEST(Territory, IsFoundAsRegionOfParentCountry) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

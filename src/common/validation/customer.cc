@@ -5,7 +5,7 @@
 #include "validation/line.h"
 #include "validation/text.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 constexpr size_t kEmailBytesMax = 254;  // RFC 5321 §4.5.3.1.3, without the angle brackets
@@ -76,4 +76,4 @@ FieldErrors check_customer(std::string_view name, std::string_view email) {
   return errors;
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -4,7 +4,7 @@
 
 #include "validation/field_error.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // Validates the customer of a checkout: the name must have 1 to 200 characters and no control
 // characters, and the e-mail must pass plausible_email(). Returns the errors of "/customer/name"
@@ -16,4 +16,4 @@ FieldErrors check_customer(std::string_view name, std::string_view email);
 // which is not numeric. Non-ASCII characters are allowed (RFC 6531).
 bool plausible_email(std::string_view email);
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

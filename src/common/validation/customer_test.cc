@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 using Texts = std::vector<std::string>;
@@ -57,4 +57,4 @@ TEST(Email, RejectsMalformedAddresses) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

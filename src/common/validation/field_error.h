@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // A validation error for one field of POST /v1/checkout. `pointer` is an RFC 6901 JSON pointer into
 // the request body or into one of its addresses, `code` is stable, and `detail` is a message for
@@ -58,4 +58,4 @@ class FieldErrors {
   size_t size_ = 0;
 };
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

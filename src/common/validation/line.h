@@ -6,7 +6,7 @@
 #include "validation/field_error.h"
 #include "validation/text.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // Maximum length, in Unicode code points, of a single-line text field of a checkout.
 inline constexpr size_t kLineCharactersMax = 200;
@@ -36,4 +36,4 @@ inline void check_line(const LineErrors& field_errors, std::string_view text, bo
   }
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -6,7 +6,7 @@
 #include "base/text/utf8.h"
 #include "validation/text.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 constexpr std::string_view kPostalMark = "〒";
@@ -76,4 +76,4 @@ void check_postal_code(const AddressRule& rule, std::string_view input, std::str
   }
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

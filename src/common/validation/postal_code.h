@@ -7,7 +7,7 @@
 #include "validation/field_error.h"
 #include "validation/postal_pattern.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // A postal code or country code normalised to upper-case ASCII letters and digits, for matching
 // against the per-country address rules (country.h). Removes spaces, hyphens, dots and a leading
@@ -36,4 +36,4 @@ bool is_postal_code_of(const AddressRule& rule, std::string_view normalised_code
 void check_postal_code(const AddressRule& rule, std::string_view input, std::string_view region,
                        FieldErrors& errors);
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

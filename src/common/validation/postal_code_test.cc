@@ -7,14 +7,14 @@
 #include <set>
 #include <string>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 struct Example {
   std::string_view country;
   std::string_view code;
 };
-#include "transaction_verification/address_examples.inc"
+#include "validation/address_examples.inc"
 
 bool accepts(std::string_view country, std::string_view code) {
   const AddressRule* rule = find_address_rule(country);
@@ -127,4 +127,4 @@ TEST(PostalCode, RejectsLettersNotUsedByCountry) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

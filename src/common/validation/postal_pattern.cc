@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 const RE2& compiled(std::string_view pattern) {
@@ -40,4 +40,4 @@ bool begins_with_postal_pattern(std::string_view pattern, std::string_view value
   return matches_anchored(pattern, value, RE2::ANCHOR_START);
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -7,7 +7,7 @@
 
 #include "validation/country.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 TEST(PostalPattern, MatchesCharacterClassesAndSets) {
@@ -53,4 +53,4 @@ TEST(PostalPattern, FullMatchImpliesPrefixMatchForArbitraryInput) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -4,7 +4,7 @@
 
 #include "base/text/clean_text.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 // Locale-independent ASCII helpers for the validation rules.
 using base::is_digit;
@@ -39,4 +39,4 @@ constexpr bool blank(std::string_view text) {
   return text.find_first_not_of(' ') == std::string_view::npos;
 }
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -11,9 +11,3 @@ bookstore_test(NAME base_test LABELS fast pure DEPS base EXTERNAL rapidcheck
   SRCS backoff_test.cc bytes_test.cc clock_test.cc csv_test.cc expiring_map_test.cc file_test.cc ip_address_test.cc concurrency/mailbox_test.cc concurrency/periodic_task_test.cc text/clean_text_test.cc text/grapheme_test.cc text/utf8_test.cc concurrency/batch_writer_test.cc concurrency/lease_worker_test.cc concurrency/worker_pool_test.cc)
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(base_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")
-
-# Checks that CMake rejects crash points in a Release build.
-bookstore_command_test(NAME crash_points_rejected_in_release LABELS fast
-  COMMAND ${CMAKE_COMMAND} -DBOOKSTORE_CRASH_POINTS=ON -DCMAKE_BUILD_TYPE=Release -P cmake/crash_points.cmake)
-set_tests_properties(crash_points_rejected_in_release PROPERTIES
-  PASS_REGULAR_EXPRESSION "a Release build must not be")

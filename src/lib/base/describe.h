@@ -5,14 +5,10 @@
 #include <string_view>
 #include <type_traits>
 
-#include "money/money.h"
-
 // Iteration over the fields of a struct, for code that converts records to or from another format.
 // List the fields once, in the struct's own namespace:
 //   BOOST_DESCRIBE_STRUCT(Sample, (), (name, taken_at_ms))
 namespace bookstore::base {
-
-BOOST_DESCRIBE_STRUCT(Money, (), (currency, minor))
 
 template <class T>
 concept Described = boost::describe::has_describe_members<std::remove_const_t<T>>::value;

@@ -17,7 +17,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "keys/platform_key.h"
+#include "crypto/secret.h"
 
 namespace bookstore::crypto {
 namespace {

@@ -28,4 +28,8 @@ std::string random_bytes(size_t size) {
   return bytes;
 }
 
+bool is_private_file(uid_t owner, mode_t mode) {
+  return (mode & (owner == 0 ? 037 : 077)) == 0;
+}
+
 }  // namespace bookstore::crypto

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <string>
 #include <string_view>
 #include <utility>
@@ -47,5 +49,9 @@ class Secret {
  private:
   std::string bytes_;
 };
+
+// Returns true if a file with this owner and mode may hold a secret: only its owner has access, or
+// root owns it and its group may read it. Kubernetes mounts Secrets in the second way.
+bool is_private_file(uid_t owner, mode_t mode);
 
 }  // namespace bookstore::crypto

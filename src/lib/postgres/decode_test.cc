@@ -7,9 +7,17 @@
 namespace bookstore::postgres {
 namespace {
 
+struct Amount {
+  std::string currency;
+  int64_t minor = 0;
+
+  friend bool operator==(const Amount&, const Amount&) = default;
+};
+BOOST_DESCRIBE_STRUCT(Amount, (), (currency, minor))
+
 struct Sample {
   std::string id;
-  base::Money total;
+  Amount total;
   base::WallMs taken_at_ms = 0;
   std::optional<uint32_t> count;
   std::string digest;
@@ -36,7 +44,7 @@ TEST_F(DecodeTest, ReadsFieldsByName) {
     'a' AS id, 'EUR' AS currency, 5 AS total_minor, NULL::int AS count, '\x00ff'::bytea AS digest,
     '1970-01-01 01:00:01.0026+01'::timestamptz AS taken_at)"));
   ASSERT_TRUE(sample.ok()) << sample.status();
-  EXPECT_EQ(sample->total, (base::Money{"EUR", 5}));
+  EXPECT_EQ(sample->total, (Amount{"EUR", 5}));
   EXPECT_EQ(sample->taken_at_ms, 1'003);
   EXPECT_EQ(sample->count, std::nullopt);
   EXPECT_EQ(sample->digest, std::string("\0\xff", 2));

@@ -1,28 +1,9 @@
-# A separate target, so that method descriptors in layer 1 can name their traffic class.
-bookstore_library(NAME traffic_class LAYER 0 HDRS traffic_class.h SRCS traffic_class.cc)
-
 # Failure-handling algorithms without I/O, used by rpc, http and checkout.
 bookstore_library(NAME resilience LAYER 1
-  HDRS adaptive_limit.h admission.h circuit_breaker.h cpu_limit.h failure_policy.h guard.h latency_limit.h retry_budget.h
+  HDRS admission.h circuit_breaker.h cpu_limit.h latency_limit.h retry_budget.h
     token_buckets.h
-  SRCS adaptive_limit.cc circuit_breaker.cc cpu_limit.cc failure_policy.cc guard.cc latency_limit.cc token_buckets.cc
-  DEPS base traffic_class)
+  SRCS circuit_breaker.cc cpu_limit.cc latency_limit.cc token_buckets.cc
+  DEPS base)
 
 bookstore_test(NAME resilience_test LABELS fast pure DEPS resilience
-  SRCS adaptive_limit_test.cc admission_test.cc circuit_breaker_test.cc cpu_limit_test.cc guard_test.cc token_buckets_test.cc)
-bookstore_test(NAME resilience_allocation_test LABELS fast pure DEPS resilience SRCS allocation_test.cc)
-
-# Embeds data/failure_policy.json as the default for processes started without a policy file.
-set(policy "${CMAKE_SOURCE_DIR}/data/failure_policy.json")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${policy}")
-file(READ "${policy}" BOOKSTORE_FAILURE_POLICY)
-configure_file(built_in_policy.cc.in built_in_policy.cc @ONLY)
-
-bookstore_library(NAME failure_policy_file LAYER 2
-  HDRS built_in_policy.h policy_file.h
-  SRCS policy_file.cc "${CMAKE_CURRENT_BINARY_DIR}/built_in_policy.cc"
-  DEPS base json resilience
-  EXTERNAL absl)
-
-bookstore_test(NAME failure_policy_file_test LABELS fast pure DEPS failure_policy_file
-  SRCS policy_file_test.cc)
+  SRCS admission_test.cc circuit_breaker_test.cc cpu_limit_test.cc token_buckets_test.cc)

@@ -4,10 +4,10 @@ bookstore_library(NAME fraud_detection_core LAYER 1 PROFILE cpu_bound
        read_watermark.h tables/country_tables.h tables/email_domain.h tables/exchange_rates.h windows.h
   SRCS assessment.cc counters.cc features.cc labels/evidence.cc learning/model.cc scorer.cc
        tables/country_tables.cc tables/email_domain.cc tables/exchange_rates.cc
-  DEPS base i18n
+  DEPS base i18n money
   EXTERNAL absl)
 
-bookstore_test(NAME fraud_detection_core_test LABELS fast pure DEPS fraud_detection_core EXTERNAL rapidcheck
+bookstore_test(NAME fraud_detection_core_test LABELS fast pure DEPS fraud_detection_core money EXTERNAL rapidcheck
   SRCS counters_test.cc features_test.cc labels/evidence_test.cc lru_map_test.cc scorer_test.cc
        read_watermark_test.cc windows_test.cc)
 
@@ -23,7 +23,7 @@ bookstore_library(NAME fraud_detection_learning LAYER 2 PROFILE cpu_bound
        rules_file.h
   SRCS learning/events.cc learning/scorer_file.cc learning/model_file.cc learning/training.cc rules_file.cc
        "${CMAKE_CURRENT_BINARY_DIR}/built_in_rules.cc"
-  DEPS base fraud_detection_core json learning
+  DEPS base fraud_detection_core json learning money
   EXTERNAL absl)
 
 bookstore_test(NAME fraud_detection_learning_test LABELS fast pure DEPS fraud_detection_learning
@@ -45,7 +45,7 @@ bookstore_test(NAME fraud_detection_evaluation_test LABELS fast pure DEPS fraud_
 bookstore_library(NAME fraud_store LAYER 3
   HDRS store/assessments.h store/examples.h store/labels.h store/lists.h store/models.h store/sql.h
   SRCS store/assessments.cc store/labels.cc store/lists.cc store/models.cc
-  DEPS base contracts fraud_detection_core json postgres
+  DEPS base contracts fraud_detection_core ids json postgres
   EXTERNAL absl)
 
 bookstore_library(NAME fraud_detection LAYER 4
@@ -54,10 +54,10 @@ bookstore_library(NAME fraud_detection LAYER 4
   SRCS history.cc ip_countries.cc options.cc active_rules.cc service.cc subject_keys.cc
        admin/admin_service.cc state/assessment_writer.cc state/stored_state.cc
   DEPS base contracts crypto fraud_detection_core fraud_detection_evaluation fraud_detection_learning fraud_store
-       json postgres process rpc telemetry
+       ids json keys postgres process rpc telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME fraud_detection_test LABELS fast database
-  DEPS fraud_detection postgres_test_database
+  DEPS checkers fraud_detection ids postgres_test_database
   SRCS history_test.cc ip_countries_test.cc active_rules_test.cc
        service_test.cc subject_keys_test.cc admin/admin_service_test.cc)

@@ -4,9 +4,9 @@
 
 #include <set>
 
-#include "money/currency.h"
 #include "fraud_detection/tables/country_tables.h"
 #include "fraud_detection/tables/email_domain.h"
+#include "money/currency.h"
 #include "tests/fakes/fraud_detection/test_orders.h"
 
 namespace bookstore::fraud_detection {
@@ -154,7 +154,7 @@ TEST(ExchangeRates, EveryCurrencyHasRate) {
   for (int letters = 0; letters < 26 * 26 * 26; ++letters) {
     const auto letter = [](int index) { return static_cast<char>('A' + index % 26); };
     const std::string code = {letter(letters / 26 / 26), letter(letters / 26), letter(letters)};
-    if (!base::currency_decimals(code) || code == "EUR") continue;
+    if (!money::currency_decimals(code) || code == "EUR") continue;
     EXPECT_NE(in_euros(100, code), in_euros(100, code, {{code, 1}})) << code;
   }
 }

@@ -1,10 +1,10 @@
 #include "fraud_detection/rules_file.h"
 
 #include "base/check.h"
-#include "money/currency.h"
 #include "base/status.h"
 #include "fraud_detection/built_in_rules.h"
 #include "fraud_detection/learning/scorer_file.h"
+#include "money/currency.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -43,7 +43,7 @@ Rule read_rule(json::Field& fields) {
 ExchangeRates read_rates(const json::Field& field) {
   ExchangeRates rates;
   for (const json::Field& rate : field.members()) {
-    if (!base::currency_decimals(rate.key()) || rate.key() == "EUR")
+    if (!money::currency_decimals(rate.key()) || rate.key() == "EUR")
       rate.fail("must be the ISO 4217 code of a currency other than EUR");
     rates[rate.key()] = rate.number_between(kRateMin, kRateMax);
   }

@@ -86,7 +86,7 @@ class ServiceTest : public ::testing::Test {
   base::FakeClock clock_;
   base::SystemRandom random_;
   telemetry::Registry metrics_;
-  causality::OrderRegistry registry_{{.host = "fraud"}, clock_};
+  checkers::OrderRegistry registry_{{.host = "fraud"}, clock_};
   const crypto::Secret fraud_key_{std::string_view("platform key of thirty-two bytes")};
   ActiveRules rules_{{}};
   IpCountries ip_countries_;
@@ -229,7 +229,7 @@ TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
   ASSERT_TRUE(rules.reload().ok()) << rules.load_error();
   const IpCountries ip_countries;
   Service service({}, {clock, metrics, fraud_key, rules, ip_countries});
-  causality::OrderRegistry registry({.host = "fraud"}, clock);
+  checkers::OrderRegistry registry({.host = "fraud"}, clock);
   rpc::Server server({.listen = "127.0.0.1:0"}, clock, &registry);
   service.register_on(server);
   const auto port = server.start();

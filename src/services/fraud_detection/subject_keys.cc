@@ -6,8 +6,8 @@
 
 #include "base/text/fold.h"
 #include "crypto/hash.h"
-#include "keys/platform_key.h"
 #include "fraud_detection/tables/email_domain.h"
+#include "keys/platform_key.h"
 
 namespace bookstore::fraud_detection {
 
@@ -16,7 +16,7 @@ SubjectKeys::SubjectKeys(const crypto::Secret& fraud_key) {
 }
 
 void SubjectKeys::replace(const crypto::Secret& fraud_key) {
-  crypto::Secret key = crypto::derive_key(fraud_key, "fraud counters");
+  crypto::Secret key = keys::derive_key(fraud_key, "fraud counters");
   const std::lock_guard lock(mutex_);
   key_ = std::move(key);
 }

@@ -6,10 +6,10 @@ bookstore_library(NAME inventory_core LAYER 3
 bookstore_library(NAME inventory LAYER 4
   HDRS service.h store.h
   SRCS service.cc store.cc
-  DEPS base causality contracts inventory_core participant participant_core postgres rpc telemetry)
+  DEPS base causality contracts crash ids inventory_core participant participant_core postgres rpc telemetry)
 
 bookstore_test(NAME inventory_core_test LABELS fast pure SRCS participant_test.cc
   DEPS inventory_core EXTERNAL rapidcheck)
 bookstore_test(NAME inventory_store_test LABELS fast database TIMEOUT 300 SRCS sequences_test.cc service_test.cc
        store_test.cc
-  DEPS inventory participants_in_memory postgres_test_database)
+  DEPS ids inventory participants_in_memory postgres_test_database)

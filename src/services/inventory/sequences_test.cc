@@ -153,7 +153,7 @@ TEST_F(InventorySequences, StoreAndFakeMatchModel) {
   std::map<ResultCode, int> result_counts;
   while (created < sequences || !active.empty()) {
     while (created < sequences && active.size() < kActiveOrders) {
-      OrderCall order{base::make_order_id(clock_, random).value, {}, {}};
+      OrderCall order{ids::make_order_id(clock_, random).value, {}, {}};
       for (uint64_t i = 0; i <= random.below(3); ++i) {
         const uint64_t pick = random.below(60);
         order.lines.push_back({pick == 0 ? "no-such-book" : books[pick % books.size()],

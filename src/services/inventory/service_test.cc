@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "ids/ids.h"
 #include "contracts/methods.h"
+#include "ids/ids.h"
 #include "rpc/client.h"
 #include "tests/fakes/postgres/test_database.h"
 #include "tests/fakes/telemetry/captured_log.h"
@@ -55,7 +55,7 @@ TEST_F(InventoryServiceTest, ReturnsOneResultPerOrder) {
   prepare.set_fence(1);
   for (int i = 0; i < 2; ++i) {
     auto& order = *prepare.add_orders();
-    order.set_order_id(base::make_order_id(clock_, random_).value);
+    order.set_order_id(ids::make_order_id(clock_, random_).value);
     order.set_clock(clock.encode());
     auto& line = *order.add_lines();
     line.set_book_id("emma");
@@ -93,7 +93,7 @@ TEST_F(InventoryServiceTest, RejectsMalformedVectorClock) {
   wire::FinishRequest finish;
   finish.set_fence(1);
   auto& order = *finish.add_orders();
-  order.set_order_id(base::make_order_id(clock_, random_).value);
+  order.set_order_id(ids::make_order_id(clock_, random_).value);
   order.set_clock("not a clock");
   const auto refused = client_->call_and_wait(wire::kAbort, finish, {.deadline = deadline()});
   EXPECT_EQ(refused.status().code(), absl::StatusCode::kInvalidArgument);

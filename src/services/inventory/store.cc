@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
+#include "base/status.h"
 #include "crash/crash_point.h"
 #include "ids/ids.h"
-#include "base/status.h"
 #include "participant/cluster_check.h"
 #include "postgres/decode.h"
 
@@ -86,7 +86,7 @@ absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<Ord
           absl::StrCat("order ", order.order_id, " must have 1 to ", kLinesMax, " lines"));
     }
     for (const Line& line : order.lines) {
-      if (!base::valid_book_id(line.book_id) || line.quantity < 1 || line.quantity > kQuantityMax) {
+      if (!ids::valid_book_id(line.book_id) || line.quantity < 1 || line.quantity > kQuantityMax) {
         return absl::InvalidArgumentError(absl::StrCat(
             "order ", order.order_id, " has a line with an invalid book id or quantity"));
       }
@@ -202,8 +202,8 @@ void add_stock_update(postgres::Batch& batch, const Stock& stock) {
   batch.add(kUpdateStock, {book_ids, held, sold, book_ids.size()});
 }
 
-constexpr base::DurableWrite crash_point_of(Phase phase) {
-  using base::DurableWrite;
+constexpr crash::DurableWrite crash_point_of(Phase phase) {
+  using crash::DurableWrite;
   if (phase == Phase::kPrepare) return DurableWrite::kHold;
   return phase == Phase::kCommit ? DurableWrite::kConsume : DurableWrite::kRelease;
 }

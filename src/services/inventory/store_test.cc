@@ -256,7 +256,7 @@ TEST_F(InventoryTest, ConcurrentCallsNeitherOversellNorDeadlock) {
       for (int round = 0; round < kRounds; ++round) {
         std::vector<OrderCall> batch(4);
         for (OrderCall& order : batch) {
-          order.order_id = base::make_order_id(clock_, random).value;
+          order.order_id = ids::make_order_id(clock_, random).value;
           for (int i = 0; i < 3; ++i) order.lines.push_back({books[random.below(5)], 1});
         }
         const auto prepared = store_->call(Phase::kPrepare, 1, batch, deadline());
@@ -302,7 +302,7 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
         if (first >= kBuyers) return;
         std::vector<OrderCall> batch;
         for (int i = first; i < std::min(first + size, kBuyers); ++i) {
-          OrderCall order{base::make_order_id(clock_, random).value, {{"emma", 1}}, {}};
+          OrderCall order{ids::make_order_id(clock_, random).value, {{"emma", 1}}, {}};
           if (i % 3 == 0) order.lines.push_back({"walden", 1});
           if (i % 3 == 1) order.lines.insert(order.lines.begin(), {"walden", 1});
           batch.push_back(std::move(order));

@@ -5,7 +5,7 @@ configure_file(middleware/openapi_document.cc.in openapi_document.cc @ONLY)
 
 # Separate from the orchestrator, so that a fuzz target can link it.
 bookstore_library(NAME stripe_event LAYER 4 HDRS payments_api/stripe_event.h SRCS payments_api/stripe_event.cc
-  DEPS base crypto json EXTERNAL absl)
+  DEPS base crypto ids json EXTERNAL absl)
 
 bookstore_library(NAME orchestrator LAYER 7
   HDRS admin_api/order_json.h admin_api/personal_data_routes.h retention_worker.h admin_api/admin_router.h admin_api/order_routes.h auth/audited_exchange.h auth/route_access.h admin_api/audit_log_route.h admin_api/checkout_stats.h backends.h auth/bearer.h catalogue_api/book_json.h
@@ -47,11 +47,14 @@ bookstore_library(NAME orchestrator LAYER 7
        admin_api/fulfilment/fulfilment_request.cc admin_api/fulfilment/fulfilment_routes.cc admin_api/fulfilment/refund_worker.cc
        admin_api/outbox/change_feed_route.cc admin_api/outbox/endpoint_routes.cc admin_api/outbox/mail_composer.cc admin_api/outbox/mail_options.cc admin_api/outbox/message_routes.cc
        admin_api/sandbox_route.cc
-  DEPS base catalogue catalogue_core catalogue_files catalogue_tables causality checkout checkout_core cluster_record configuration contracts covers crypto
-       executor_client failure_policy_file forced_breakers fraud_detection_core http json learning markup operators operators_core orders orders_core postgres process resilience rpc shop_settings stripe_event telemetry transaction_verification_core shop_core vouchers documents documents_core fulfilment fulfilment_core outbox outbox_core
+  DEPS base catalogue catalogue_core catalogue_files catalogue_tables causality checkout checkout_core
+       cluster_record configuration contracts covers crypto documents documents_core executor_client failure_policy
+       failure_policy_file forced_breakers fraud_detection_core fulfilment fulfilment_core http ids json keys
+       learning markup money operators operators_core orders orders_core outbox outbox_core postgres process
+       resilience rpc shop_core shop_settings stripe_event telemetry validation vouchers
   EXTERNAL absl threads)
 
-bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
+bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator validation
   SRCS admin_api/admin_router_test.cc auth/route_access_test.cc bad_input_test.cc admin_api/diagnostics_routes_test.cc catalogue_api/country_route_test.cc
        health/dependency_probes_test.cc catalogue_api/stale_cache_test.cc middleware/openapi_test.cc auth/admin_auth_test.cc options_test.cc middleware/static_files_test.cc admin_api/fault_route_test.cc
        shop_api/settings_watch_test.cc
@@ -61,7 +64,7 @@ bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
 
 # These tests need PostgreSQL.
 bookstore_test(NAME orchestrator_api_test LABELS fast database TIMEOUT 300
-  DEPS orchestrator checkout_fakes postgres_test_database
+  DEPS checkout_fakes failure_policy orchestrator postgres_test_database
   SRCS admin_api/order_routes_test.cc admin_api/personal_data_routes_test.cc retention_worker_test.cc api_test.cc catalogue_api/book_routes_test.cc catalogue_api/book_search_test.cc
        orders_api/checkout_route_test.cc orders_api/customer_routes_test.cc orders_api/payment_route_test.cc admin_api/import_route_test.cc admin_api/audit_log_route_test.cc admin_api/books/edit_routes_test.cc admin_api/exclusion_routes_test.cc
        orders_api/order_sse_test.cc orders_api/subscription_registry_test.cc admin_api/status_stream_test.cc admin_api/breaker_routes_test.cc orders_api/timeline_route_test.cc

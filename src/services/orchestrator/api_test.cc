@@ -199,7 +199,7 @@ TEST_F(HttpApiTest, ServesBooksAndCountsRequestsInMetrics) {
 
 TEST_F(HttpApiTest, PlatformKeyCheckRejectsDifferentKey) {
   sql("TRUNCATE orders.key_check");
-  const crypto::PlatformKey other(crypto::Secret(std::string(32, 'o')));
+  const keys::PlatformKey other(crypto::Secret(std::string(32, 'o')));
   EXPECT_TRUE(check_platform_key(platform_->backends.pool, *platform_->key.current()).ok())
       << "the first check stores the key's check value";
   EXPECT_TRUE(check_platform_key(platform_->backends.pool, *platform_->key.current()).ok());

@@ -10,7 +10,7 @@ constexpr size_t kQuoteThreads = 2;
 
 }  // namespace
 
-Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
+Backends::Backends(const Options& options, const keys::KeyRing& platform_key,
                    const std::optional<crypto::Secret>& admin_token,
                    const process::Readiness& readiness, const base::Clock& clock,
                    base::Random& random, telemetry::Registry& metrics)
@@ -19,14 +19,14 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
       catalogue_pool({options.values.text("database"), options.values.size("catalogue-threads")},
                      clock),
       quote_pool({options.values.text("database"), kQuoteThreads}, clock),
-      forced_breakers(pool, resilience::ActivePolicy::of_process()),
+      forced_breakers(pool, failure_policy::ActivePolicy::of_process()),
       orders(pool),
       histories({}, pool),
       catalogue(catalogue_pool),
-      database_limit(resilience::AdaptiveLimit::for_pool(options.values.size("database-threads"),
-                                                         options.values.size("queue"))),
-      catalogue_limit(resilience::AdaptiveLimit::for_pool(options.values.size("catalogue-threads"),
-                                                          options.values.size("queue"))),
+      database_limit(failure_policy::AdaptiveLimit::for_pool(
+          options.values.size("database-threads"), options.values.size("queue"))),
+      catalogue_limit(failure_policy::AdaptiveLimit::for_pool(
+          options.values.size("catalogue-threads"), options.values.size("queue"))),
       database("database", options.values.size("database-threads"), options.values.size("queue")),
       catalogue_threads("catalogue", options.values.size("catalogue-threads"),
                         options.values.size("queue")),
@@ -78,7 +78,7 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
               .payment = payment,
               .services = {&verification, &payment, &fraud, &suggestions},
               .leaders = leaders,
-              .policies = &resilience::ActivePolicy::of_process(),
+              .policies = &failure_policy::ActivePolicy::of_process(),
               .forced_breakers = forced_breakers,
               .clock = clock,
               .platform_key = platform_key,

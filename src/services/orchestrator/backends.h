@@ -23,7 +23,7 @@ struct Backends {
   // `platform_key` is the master secret from which the signing and HMAC keys are derived. It,
   // `options.runner.settings`, `readiness`, `clock`, `random` and `metrics` must outlive this
   // object. If `admin_token` is unset, the admin routes are disabled.
-  Backends(const Options& options, const crypto::KeyRing& platform_key,
+  Backends(const Options& options, const keys::KeyRing& platform_key,
            const std::optional<crypto::Secret>& admin_token, const process::Readiness& readiness,
            const base::Clock& clock, base::Random& random, telemetry::Registry& metrics);
   // Ends all long polls and event streams. Call it before the HTTP server drains.
@@ -38,7 +38,7 @@ struct Backends {
   orders::Store orders;
   orders::HistoryWriter histories;
   catalogue::Store catalogue;
-  resilience::AdaptiveLimit database_limit, catalogue_limit;
+  failure_policy::AdaptiveLimit database_limit, catalogue_limit;
   // Threads for blocking database work, for catalogue reads, for quotes, and for running checkouts.
   base::WorkerPool database, catalogue_threads, quote_threads, checkouts;
   rpc::Client verification, fraud, suggestions, payment;
@@ -47,7 +47,7 @@ struct Backends {
   CheckoutStats checkout_stats;
   LeaderHistory leaders;
   const checkout::HmacKeys keys;
-  const crypto::CustomerTokens customer_tokens;
+  const keys::CustomerTokens customer_tokens;
   const RouteContext context;
   RetentionWorker retention;
   RefundWorker refunds;

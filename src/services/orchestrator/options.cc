@@ -62,7 +62,7 @@ http::Server::Config Options::server_config() const {
 absl::StatusOr<std::optional<crypto::Secret>> Options::load_admin_token() const {
   const std::string file = values.text("admin-token-file");
   if (file.empty()) return std::optional<crypto::Secret>();
-  BOOKSTORE_ASSIGN_OR_RETURN(crypto::Secret token, crypto::load_key_file(file));
+  BOOKSTORE_ASSIGN_OR_RETURN(crypto::Secret token, keys::load_key_file(file));
   return std::optional(std::move(token));
 }
 
@@ -83,7 +83,8 @@ std::vector<DependencyProbes::Service> Options::dependencies(const RouteContext&
        }},
       {"fraud", nullptr, false, nullptr,
        [&context] {
-         return context.policies->current()->fraud_fallback == resilience::FraudFallback::kRefuse;
+         return context.policies->current()->fraud_fallback ==
+                failure_policy::FraudFallback::kRefuse;
        }},
       {"suggestions", nullptr, false}};
   for (const rpc::Client* client : context.services) {

@@ -12,9 +12,11 @@
 #include "catalogue/store.h"
 #include "checkout/idempotency/hmac_keys.h"
 #include "checkout/runner.h"
-#include "keys/customer_token.h"
 #include "executor_client/client.h"
+#include "failure_policy/adaptive_limit.h"
+#include "failure_policy/failure_policy.h"
 #include "http/trusted_proxies.h"
+#include "keys/customer_token.h"
 #include "operators/access.h"
 #include "orchestrator/admin_api/checkout_stats.h"
 #include "orchestrator/admin_api/leader_history.h"
@@ -27,8 +29,6 @@
 #include "orders/store.h"
 #include "postgres/pool.h"
 #include "process/options.h"
-#include "resilience/adaptive_limit.h"
-#include "failure_policy/failure_policy.h"
 #include "rpc/client.h"
 #include "shop/settings/active_settings.h"
 
@@ -58,13 +58,13 @@ struct RouteContext {
   // Counts the books per filter value.
   std::shared_ptr<catalogue::FacetCounter> facet_counter;
   postgres::Pool& pool;
-  postgres::Pool& search_pool;                // Separate connections for keyword searches.
-  resilience::AdaptiveLimit& database_limit;  // Sheds tasks for `database` under overload.
+  postgres::Pool& search_pool;                    // Separate connections for keyword searches.
+  failure_policy::AdaptiveLimit& database_limit;  // Sheds tasks for `database` under overload.
   base::WorkerPool& database;
   // Browsing and search have their own connections and threads, so that they cannot delay orders or
   // operators. `catalogue` and `facet_counter` use them too.
   postgres::Pool& catalogue_pool;
-  resilience::AdaptiveLimit& catalogue_limit;
+  failure_policy::AdaptiveLimit& catalogue_limit;
   base::WorkerPool& catalogue_threads;
   // So have quotes, which must neither wait for browsing nor delay orders.
   postgres::Pool& quote_pool;
@@ -80,14 +80,14 @@ struct RouteContext {
   std::vector<const rpc::Client*> services;  // Verification, payment, fraud and suggestions.
   LeaderHistory& leaders;
   // The failure policy in effect (circuit breaker and fallback settings). Never null.
-  resilience::ActivePolicy* policies;
+  failure_policy::ActivePolicy* policies;
   // Operators' circuit breaker overrides.
   orders::ForcedBreakers& forced_breakers;
   const base::Clock& clock;
-  const crypto::KeyRing& platform_key;
+  const keys::KeyRing& platform_key;
   const checkout::HmacKeys& keys;
   // Issues and verifies the bearer tokens that identify shoppers.
-  const crypto::CustomerTokens& customer_tokens;
+  const keys::CustomerTokens& customer_tokens;
   // Operators' tokens and the audit log. Null disables the admin routes.
   std::shared_ptr<operators::Access> operator_access;
   http::TrustedProxies trusted_proxies;  // Peers whose X-Forwarded-For is trusted.

@@ -11,7 +11,7 @@ bookstore_library(NAME order_executor_core LAYER 2 PROFILE cpu_bound
        storage/partial_snapshot.cc storage/hard_state_store.cc replication/replica.cc replication/replica_consistency.cc replication/replica_membership.cc replication/replica_leader.cc
        replication/snapshot_chunks.cc storage/snapshot_store.cc replication/state_hash_check.cc clock/cluster_clock.cc clock/clock_checkpoint.cc coordinator/two_phase_commit.cc storage/wal.cc
        storage/wal_repair.cc storage/wal_format.cc storage/wal_recovery.cc storage/log_file_watch.cc
-  DEPS base causality orders_core raft
+  DEPS base causality crash ids money orders_core raft
   EXTERNAL absl)
 
 bookstore_library(NAME order_executor_disk LAYER 3
@@ -31,8 +31,8 @@ bookstore_library(NAME order_executor LAYER 4
        server/proto_convert.h
   SRCS server/event_log.cc metrics.cc options.cc server/projector.cc coordinator/rpc_participants.cc
        transport/grpc_transport.cc server/service.cc server/service_admin.cc server/service_cluster.cc server/service_list_orders.cc server/status_log.cc server/proto_convert.cc
-  DEPS base causality cluster_record contracts forced_breakers order_executor_disk order_executor_node orders participant postgres process rpc
-       telemetry
+  DEPS base causality cluster_record contracts crash forced_breakers order_executor_disk order_executor_node orders
+       participant postgres process rpc telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME order_executor_core_test LABELS fast pure DEPS order_executor_core order_executor_fakes

@@ -135,7 +135,7 @@ class ExecutionTest : public payment::IntentFixture {
   // Submit command.
   Submit order(const std::string& book, uint32_t quantity, bool authorised = true) {
     orders::Claim claim;
-    claim.order_id = base::make_order_id(clock_, random_);
+    claim.order_id = ids::make_order_id(clock_, random_);
     claim.key_hash = absl::StrCat(claim.order_id.value, "..");
     claim.fingerprint = claim.customer_key = std::string(32, 'f');
     claim.customer = {"Ada Lovelace", "ada@example.org"};

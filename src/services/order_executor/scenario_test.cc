@@ -24,9 +24,9 @@ std::string text(State state) {
   return std::string(orders::to_text(state));
 }
 
-std::string join(const std::vector<base::OrderId>& ids) {
+std::string join(const std::vector<ids::OrderId>& ids) {
   return absl::StrJoin(ids, " ",
-                       [](std::string* out, const base::OrderId& id) { *out += id.value; });
+                       [](std::string* out, const ids::OrderId& id) { *out += id.value; });
 }
 
 const char* name(Participant participant) {

@@ -46,7 +46,7 @@ StepKeys step_keys(const std::string& order_id) {
 }
 
 void add_ledger_entries(const std::string& order_id, ProviderAction action,
-                        const base::Money& amount, Writes& writes) {
+                        const money::Money& amount, Writes& writes) {
   const auto add = [&](std::string_view step) {
     writes.ledger_entries.push_back({step_key(order_id, step), order_id, step, amount});
   };

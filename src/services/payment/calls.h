@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "money/money.h"
 #include "causality/recorder.h"
+#include "money/money.h"
 #include "payment/participant.h"
 #include "shop/payment_provider.h"
 
@@ -52,7 +52,7 @@ struct OrderCall {
   std::string order_id;
   // The vault's token for the card.
   std::string token;
-  base::Money amount;
+  money::Money amount;
   causality::VectorClock clock;  // The coordinator's clock, including its send event.
   std::string traceparent = {};  // The parent of the provider call's span.
 };
@@ -66,7 +66,7 @@ struct OrderRow {
   // Reason for a vote to abort: "unknown_token". Empty otherwise.
   std::string reason;
   std::string token;
-  base::Money amount;
+  money::Money amount;
   causality::VectorClock clock;
   StepOutcomes outcomes;
   shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
@@ -119,7 +119,7 @@ struct LedgerEntry {
   std::string key;
   std::string order_id;
   std::string_view step;
-  base::Money amount;
+  money::Money amount;
 };
 // Everything that one transaction must write.
 struct Writes {
@@ -128,14 +128,14 @@ struct Writes {
 };
 // Appends an entry for each provider step of `action`.
 void add_ledger_entries(const std::string& order_id, ProviderAction action,
-                        const base::Money& amount, Writes& writes);
+                        const money::Money& amount, Writes& writes);
 
 // A provider action that one order of the batch still needs (intents/intent_steps.h).
 struct ProviderTask {
   size_t index = 0;  // Index into the call's orders and results.
   ProviderAction action;
   bool is_retry;  // True if an earlier call may have reached the provider.
-  base::Money amount;
+  money::Money amount;
   shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
   std::string payment_method_id = {};
   std::string intent_id = {};

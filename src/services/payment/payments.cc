@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
+#include "base/status.h"
 #include "crash/crash_point.h"
 #include "ids/ids.h"
-#include "base/status.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_calls.h"
 #include "payment/intents/intent_operations.h"
@@ -25,7 +25,7 @@ constexpr base::DurationMs kLateWriteTimeoutMs = 5'000;
 constexpr base::DurationMs kFinishReserveMs = 300;
 constexpr int kProviderLogLinesPerSecond = 5;  // More than one, because each line names an order.
 
-bool valid_amount(const base::Money& amount) {
+bool valid_amount(const money::Money& amount) {
   if (amount.minor <= 0 || amount.currency.size() != 3) return false;
   for (const char c : amount.currency) {
     if (c < 'A' || c > 'Z') return false;
@@ -39,13 +39,13 @@ bool has_ended(const OrderResult& result) {
 }
 
 // Return the crash injection points of a call's first and second transaction.
-constexpr base::DurableWrite begin_crash_point(Phase phase) {
-  using base::DurableWrite;
+constexpr crash::DurableWrite begin_crash_point(Phase phase) {
+  using crash::DurableWrite;
   if (phase == Phase::kPrepare) return DurableWrite::kVote;
   return phase == Phase::kCommit ? DurableWrite::kCommitting : DurableWrite::kAborting;
 }
-constexpr base::DurableWrite outcome_crash_point(Phase phase) {
-  using base::DurableWrite;
+constexpr crash::DurableWrite outcome_crash_point(Phase phase) {
+  using crash::DurableWrite;
   return phase == Phase::kCommit ? DurableWrite::kCaptured : DurableWrite::kVoided;
 }
 

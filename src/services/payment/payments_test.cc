@@ -15,7 +15,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-const base::Money kPaymentsPrice{"EUR", 2599};
+const money::Money kPaymentsPrice{"EUR", 2599};
 
 class PaymentsTest : public IntentFixture {
  protected:

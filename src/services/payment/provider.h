@@ -56,7 +56,7 @@ enum class IntentStatus : uint8_t {
 struct PaymentIntent {
   std::string id;
   IntentStatus status = IntentStatus::kRequiresConfirmation;
-  base::Money amount;
+  money::Money amount;
   int64_t capturable_minor = 0;
   int64_t received_minor = 0;
   int64_t refunded_minor = 0;
@@ -68,7 +68,7 @@ struct PaymentIntent {
 
 struct NewPaymentIntent {
   std::string order_id;
-  base::Money amount;
+  money::Money amount;
   std::string payment_method_id;
   // The keyed hash of the checkout's Idempotency-Key. The provider stores it with the order id, so
   // that they identify the order even if the shop's database loses it.
@@ -148,7 +148,7 @@ struct ProviderOperation {
   std::string kind;     // authorise, capture or refund
   std::string outcome;  // approved, declined, closed or open
   std::string reason;
-  base::Money amount;
+  money::Money amount;
   bool closed = false;   // The intent was canceled.
   std::string key_hash;  // See NewPaymentIntent.
   base::WallMs created_ms = 0;

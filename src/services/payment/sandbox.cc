@@ -7,9 +7,9 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "base/status.h"
 #include "crash/crash_point.h"
 #include "ids/ids.h"
-#include "base/status.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_operations.h"
 #include "postgres/decode.h"
@@ -154,10 +154,10 @@ IntentResponse apply_with_fault(IntentRequest request, const std::optional<Trigg
   return response;
 }
 
-constexpr base::DurableWrite intent_write_of(IntentRequest request) {
-  if (request == IntentRequest::kConfirm) return base::DurableWrite::kConfirm;
-  return request == IntentRequest::kCapture ? base::DurableWrite::kCapture
-                                            : base::DurableWrite::kCancel;
+constexpr crash::DurableWrite intent_write_of(IntentRequest request) {
+  if (request == IntentRequest::kConfirm) return crash::DurableWrite::kConfirm;
+  return request == IntentRequest::kCapture ? crash::DurableWrite::kCapture
+                                            : crash::DurableWrite::kCancel;
 }
 
 constexpr postgres::Statement kNewestOperations{R"(
@@ -293,7 +293,7 @@ absl::Status SandboxProvider::wait_for_latency(base::Deadline deadline) const {
 absl::StatusOr<TokeniseResponse> SandboxProvider::tokenise(const Card& card, std::string_view cvc,
                                                            IntentCall call) {
   BOOKSTORE_RETURN_IF_ERROR(wait_for_latency(call.deadline));
-  return tokenise_card(card, cvc, pool_.clock().wall_ms(), base::make_ulid(pool_.clock(), random_));
+  return tokenise_card(card, cvc, pool_.clock().wall_ms(), ids::make_ulid(pool_.clock(), random_));
 }
 
 absl::StatusOr<std::optional<PaymentMethod>> SandboxProvider::read_payment_method(
@@ -305,7 +305,7 @@ absl::StatusOr<std::optional<PaymentMethod>> SandboxProvider::read_payment_metho
 absl::StatusOr<IntentResponse> SandboxProvider::create_intent(const NewPaymentIntent& intent,
                                                               const std::string& key,
                                                               IntentCall call) {
-  const std::string id = new_intent_id(base::make_ulid(pool_.clock(), random_), intent.order_id);
+  const std::string id = new_intent_id(ids::make_ulid(pool_.clock(), random_), intent.order_id);
   const IntentResponse created = create_sandbox_intent(intent, id);
   if (created.kind != IntentResponse::Kind::kOk) return created;
   if (const auto faults = faults_of(intent.payment_method_id); !faults.empty())
@@ -316,7 +316,7 @@ absl::StatusOr<IntentResponse> SandboxProvider::create_intent(const NewPaymentIn
                : created;
   };
   return send({id, key, describe_creation(intent), &intent, apply}, "create",
-              base::DurableWrite::kCreatePaymentIntent, call.deadline);
+              crash::DurableWrite::kCreatePaymentIntent, call.deadline);
 }
 
 absl::StatusOr<PaymentIntent> SandboxProvider::read_intent(const std::string& id, IntentCall call) {
@@ -377,7 +377,7 @@ absl::StatusOr<IntentResponse> SandboxProvider::send(IntentRequest kind, std::st
 }
 
 absl::StatusOr<IntentResponse> SandboxProvider::send(Request request, std::string_view step,
-                                                     base::DurableWrite write,
+                                                     crash::DurableWrite write,
                                                      base::Deadline deadline) {
   BOOKSTORE_RETURN_IF_ERROR(wait_for_latency(deadline));
   const auto run = [&](base::Deadline effect_deadline) {

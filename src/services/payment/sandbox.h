@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "crash/durable_writes.h"
 #include "base/random.h"
+#include "crash/durable_writes.h"
 #include "payment/provider.h"
 #include "payment/sandbox_faults.h"
 #include "payment/sandbox_rules.h"
@@ -69,7 +69,7 @@ class SandboxProvider final : public Provider, public ProviderLedger {
                                       const std::string& id, const std::string& key,
                                       base::Deadline deadline);
   absl::StatusOr<IntentResponse> send(Request request, std::string_view step,
-                                      base::DurableWrite write, base::Deadline deadline);
+                                      crash::DurableWrite write, base::Deadline deadline);
   // Executes concurrent requests in one transaction.
   absl::StatusOr<std::vector<Reply>> execute(std::span<const Request* const> requests,
                                              base::Deadline deadline);

@@ -82,7 +82,7 @@ std::string payment_method_for(std::string_view number) {
 
 // Returns the decline code for the card's first validation error, or an empty string if it is
 // valid.
-std::string_view decline_code_of(const transaction_verification::CardVerdict& verdict) {
+std::string_view decline_code_of(const validation::CardVerdict& verdict) {
   for (const auto& error : verdict.errors) {
     if (error.pointer == "/card/number") return "incorrect_number";
     if (error.pointer == "/card/cvc") return "incorrect_cvc";
@@ -116,13 +116,12 @@ IntentResponse set_intent_status(IntentStatus status, PaymentIntent& intent) {
 
 TokeniseResponse tokenise_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
                                std::string_view suffix) {
-  const auto verdict =
-      transaction_verification::check_card({.number = card.number,
-                                            .expiry_month = card.expiry_month,
-                                            .expiry_year = card.expiry_year,
-                                            .cvc_length = static_cast<uint32_t>(cvc.size()),
-                                            .holder_name = card.holder_name},
-                                           now_ms);
+  const auto verdict = validation::check_card({.number = card.number,
+                                               .expiry_month = card.expiry_month,
+                                               .expiry_year = card.expiry_year,
+                                               .cvc_length = static_cast<uint32_t>(cvc.size()),
+                                               .holder_name = card.holder_name},
+                                              now_ms);
   TokeniseResponse response{.brand = std::string(verdict.brand)};
   std::string_view decline_code = decline_code_of(verdict);
   const bool digits =

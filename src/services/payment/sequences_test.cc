@@ -26,7 +26,7 @@
 namespace bookstore::payment {
 namespace {
 
-const base::Money kSequencesPrice{"EUR", 2599};
+const money::Money kSequencesPrice{"EUR", 2599};
 
 uint64_t env_or(const char* variable, uint64_t fallback) {
   const char* text = std::getenv(variable);

@@ -122,7 +122,7 @@ absl::StatusOr<wire::AuthoriseReply> authorise(Authoriser& authoriser, const rpc
       .traceparent = call.traceparent()};
   if (request.sandbox_challenge() != wire::SANDBOX_CHALLENGE_UNSPECIFIED)
     options.challenge_passed = request.sandbox_challenge() == wire::SANDBOX_CHALLENGE_PASSED;
-  const base::Money amount{request.amount().currency(), request.amount().minor()};
+  const money::Money amount{request.amount().currency(), request.amount().minor()};
   BOOKSTORE_ASSIGN_OR_RETURN(
       const Authorisation authorisation,
       authoriser.authorise({request.order_id(), request.token(), amount}, options, deadline));

@@ -3,10 +3,10 @@
 #include <set>
 
 #include "base/check.h"
-#include "crash/crash_point.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "causality/history.h"
+#include "crash/crash_point.h"
+#include "ids/ids.h"
 #include "postgres/decode.h"
 #include "telemetry/span.h"
 #include "validation/card.h"
@@ -103,7 +103,7 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
     return stored ? absl::StatusOr<TokeniseReply>(*std::move(stored)) : response.status();
   }
   NewCard card{.brand = response->brand,
-               .last4 = std::string(transaction_verification::last_four_digits(call.card.number))};
+               .last4 = std::string(validation::last_four_digits(call.card.number))};
   if (response->decline_code.empty()) {
     card.expiry_month = call.card.expiry_month;
     card.expiry_year = call.card.expiry_year;
@@ -150,7 +150,7 @@ absl::StatusOr<RegisterReply> Vault::register_payment_method(const RegisterCall&
 
 absl::StatusOr<TokeniseReply> Vault::store(const Call& call, NewCard card,
                                            base::Deadline deadline) {
-  TokeniseReply reply{.token = base::make_ulid(pool_.clock(), random_),
+  TokeniseReply reply{.token = ids::make_ulid(pool_.clock(), random_),
                       .decline_code = card.decline_code.value_or(""),
                       .brand = card.brand,
                       .last4 = card.last4,

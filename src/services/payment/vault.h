@@ -25,7 +25,7 @@ namespace bookstore::payment {
 struct TokeniseCall {
   std::string order_id;
   // Identifies one run of the order's checkout: the attempt and restart numbers.
-  causality::Epoch epoch;
+  checkers::Epoch epoch;
   Card card;
   std::string_view cvc;
   causality::VectorClock clock;  // The caller's clock, including its send event.
@@ -44,7 +44,7 @@ struct TokeniseReply {
 // The arguments of Vault::register_payment_method(). See TokeniseCall.
 struct RegisterCall {
   std::string order_id;
-  causality::Epoch epoch;
+  checkers::Epoch epoch;
   std::string payment_method_id;
   std::string provider;  // The name of the provider that the caller is configured for.
   causality::VectorClock clock;
@@ -82,13 +82,13 @@ class Vault {
   struct Call {
     std::string_view method;
     const std::string& order_id;
-    causality::Epoch epoch;
+    checkers::Epoch epoch;
     const causality::VectorClock& clock;
   };
   struct NewCard {
     std::string token = {};
     std::string order_id = {};
-    causality::Epoch epoch = {};
+    checkers::Epoch epoch = {};
     std::optional<std::string> payment_method_id = {}, decline_code = {};
     std::string brand, last4;
     uint32_t expiry_month = 0, expiry_year = 0;  // 0 for a declined card.

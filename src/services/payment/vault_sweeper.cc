@@ -1,7 +1,7 @@
 #include "payment/vault_sweeper.h"
 
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "postgres/decode.h"
 #include "telemetry/log.h"
 

@@ -10,13 +10,13 @@ bookstore_library(NAME suggestions_core LAYER 2 PROFILE cpu_bound
 bookstore_library(NAME suggestions_training_core LAYER 3 PROFILE cpu_bound
   HDRS training/history.h training/history_file.h training/nearest_books.h training/replay.h training/softmax_fit.h training/study.h
   SRCS training/history.cc training/history_file.cc training/nearest_books.cc training/replay.cc training/softmax_fit.cc training/study.cc
-  DEPS base learning suggestions_core
+  DEPS base ids learning suggestions_core
   EXTERNAL absl)
 
 bookstore_library(NAME suggestions LAYER 4
   HDRS vectors/index_settings.h vectors/indexer.h vectors/model_settings.h vectors/models.h purchases/purchase_follower.h purchases/purchase_store.h recommender.h weight_store.h search_service.h vectors/integrity_check.h vectors/served_model.h service.h similar_books.h vectors/store.h vectors/vector_index.h vectors/vector_loader.h vectors/vector_search.h vectors/vector_text.h
   SRCS vectors/indexer.cc vectors/model_settings.cc vectors/models.cc purchases/purchase_follower.cc purchases/purchase_store.cc recommender.cc weight_store.cc search_service.cc vectors/integrity_check.cc vectors/served_model.cc service.cc similar_books.cc vectors/store.cc vectors/vector_index.cc vectors/vector_loader.cc vectors/vector_search.cc vectors/vector_text.cc
-  DEPS base catalogue catalogue_core contracts embedding json postgres rpc suggestions_core telemetry
+  DEPS base catalogue catalogue_core checkers contracts embedding ids json postgres rpc suggestions_core telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME suggestions_core_test LABELS fast pure DEPS suggestions_core EXTERNAL rapidcheck
@@ -25,4 +25,4 @@ bookstore_test(NAME suggestions_training_test LABELS fast pure DEPS suggestions_
   SRCS training/history_file_test.cc training/softmax_fit_test.cc training/study_test.cc)
 bookstore_test(NAME suggestions_test LABELS fast database
   SRCS vectors/model_change_test.cc vectors/model_settings_test.cc vectors/indexer_test.cc purchases/purchase_store_test.cc service_test.cc training/replay_test.cc vectors/store_test.cc vectors/vector_search_test.cc
-  DEPS suggestions suggestions_training_core embedding_tiny_model suggestions_fakes)
+  DEPS checkers embedding_tiny_model suggestions suggestions_fakes suggestions_training_core)

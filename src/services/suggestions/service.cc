@@ -3,8 +3,8 @@
 #include <set>
 #include <utility>
 
-#include "ids/ids.h"
 #include "base/status.h"
+#include "ids/ids.h"
 #include "rpc/error_detail.h"
 #include "rpc/order_key.h"
 #include "suggestions/ranking/reason.h"
@@ -118,7 +118,7 @@ void Service::register_on(rpc::Server& server) {
   });
 }
 
-void Service::forget(const std::string& order_id, causality::Epoch epoch) {
+void Service::forget(const std::string& order_id, checkers::Epoch epoch) {
   carts_.erase(rpc::key_text(order_id, epoch));
 }
 
@@ -133,7 +133,7 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call,
   Cart cart{.books = {}, .customer_id = request.customer_id()};
   std::set<std::string> seen;
   for (const std::string& id : request.book_ids()) {
-    if (!base::valid_book_id(id)) return bad_book_id();
+    if (!ids::valid_book_id(id)) return bad_book_id();
     if (seen.insert(id).second) cart.books.push_back(id);
   }
   const bool cached = carts_.put(rpc::key_text(request.order()),
@@ -160,7 +160,7 @@ absl::StatusOr<Service::SuggestReply> Service::similar(const rpc::ServerCall& ca
                                                        const SimilarRequest& request) {
   BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
   BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
-  if (!base::valid_book_id(request.book_id())) return bad_book_id();
+  if (!ids::valid_book_id(request.book_id())) return bad_book_id();
   return cached_reply({.books = {request.book_id()},
                        .customer_id = request.customer_id(),
                        .use_history = false,

@@ -42,7 +42,7 @@ class Service {
   void register_on(rpc::Server& server);
   // Drops the cart that Init stored, if any. Called when the order's checkout has ended. `epoch`
   // distinguishes separate checkout runs of the same order.
-  void forget(const std::string& order_id, causality::Epoch epoch);
+  void forget(const std::string& order_id, checkers::Epoch epoch);
 
  private:
   using InitRequest = contracts::suggestions::InitRequest;

@@ -30,7 +30,7 @@ class SuggestionsService : public testing::Test {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     catalogue_.emplace(TestDatabase::shared());
     store_.emplace(TestDatabase::shared().pool(), "model.1");
-    registry_.emplace(causality::OrderRegistry::Config{.host = "suggestions"}, clock_);
+    registry_.emplace(checkers::OrderRegistry::Config{.host = "suggestions"}, clock_);
     service_.emplace(Service::Config{}, *store_,
                      Recommender(TestDatabase::shared().pool(), *store_), clock_, metrics_);
     server_.emplace(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_, &*registry_);
@@ -109,7 +109,7 @@ class SuggestionsService : public testing::Test {
       std::make_shared<causality::Recorder>("orchestrator-1");
   std::optional<TestCatalogue> catalogue_;
   std::optional<Store> store_;
-  std::optional<causality::OrderRegistry> registry_;
+  std::optional<checkers::OrderRegistry> registry_;
   std::optional<Service> service_;
   VectorSearch vectors_{TestDatabase::shared().pool(), "model.1"};
   std::atomic<bool> complete_{true};

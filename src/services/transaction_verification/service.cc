@@ -17,9 +17,9 @@ namespace verification = contracts::verification;
 
 // Copies errors into the reply and prepends `prefix` to each pointer, because the pointers of
 // address errors are relative to the address.
-void add_errors(std::string_view prefix, const FieldErrors& errors,
+void add_errors(std::string_view prefix, const validation::FieldErrors& errors,
                 verification::CheckReply& reply) {
-  for (const FieldError& error : errors) {
+  for (const validation::FieldError& error : errors) {
     common::FieldError* field = reply.add_errors();
     field->set_pointer(std::string(prefix).append(error.pointer));
     field->set_code(std::string(error.code));
@@ -27,13 +27,13 @@ void add_errors(std::string_view prefix, const FieldErrors& errors,
   }
 }
 
-FieldErrors check_address(const common::Address& address) {
-  return transaction_verification::check_address({.line1 = address.line1(),
-                                                  .line2 = address.line2(),
-                                                  .city = address.city(),
-                                                  .region = address.region(),
-                                                  .postal_code = address.postal_code(),
-                                                  .country = address.country()});
+validation::FieldErrors check_address(const common::Address& address) {
+  return validation::check_address({.line1 = address.line1(),
+                                    .line2 = address.line2(),
+                                    .city = address.city(),
+                                    .region = address.region(),
+                                    .postal_code = address.postal_code(),
+                                    .country = address.country()});
 }
 
 // Overwrites the card number, so that this copy does not outlive the call.
@@ -75,7 +75,7 @@ void Service::register_on(rpc::Server& server) {
                       });
 }
 
-void Service::drop_order(const std::string& order_id, causality::Epoch epoch) {
+void Service::drop_order(const std::string& order_id, checkers::Epoch epoch) {
   orders_.erase(rpc::key_text(order_id, epoch));
 }
 
@@ -102,7 +102,7 @@ absl::StatusOr<Service::Order> Service::find(const rpc::ServerCall& call,
 Service::CheckReply Service::validate_billing(const InitRequest& order) {
   CheckReply reply;
   add_errors("/billing_address", check_address(order.billing_address()), reply);
-  add_errors("", check_customer(order.customer_name(), order.customer_email()), reply);
+  add_errors("", validation::check_customer(order.customer_name(), order.customer_email()), reply);
   if (order.has_shipping_address()) {
     add_errors("/shipping_address", check_address(order.shipping_address()), reply);
   }
@@ -117,14 +117,14 @@ absl::StatusOr<Service::CheckReply> Service::check_card(const rpc::ServerCall& c
     wipe(*request.mutable_number());
     return order.status();
   }
-  const CardVerdict verdict =
-      transaction_verification::check_card({.number = request.number(),
-                                            .expiry_month = request.expiry_month(),
-                                            .expiry_year = request.expiry_year(),
-                                            .cvc_length = request.cvc_length(),
-                                            .holder_name = request.holder_name(),
-                                            .held_by_provider = request.held_by_provider()},
-                                           clock_.wall_ms());
+  const validation::CardVerdict verdict =
+      validation::check_card({.number = request.number(),
+                              .expiry_month = request.expiry_month(),
+                              .expiry_year = request.expiry_year(),
+                              .cvc_length = request.cvc_length(),
+                              .holder_name = request.holder_name(),
+                              .held_by_provider = request.held_by_provider()},
+                             clock_.wall_ms());
   wipe(*request.mutable_number());
   (verdict.errors.empty() ? card_valid_ : card_rejected_).increment();
   CheckReply reply;

@@ -32,7 +32,7 @@ class Service {
   void register_on(rpc::Server& server);
   // Drops the data that Init stored for one run (`epoch`) of an order's checks, when that data is
   // no longer needed. Ignores an unknown order.
-  void drop_order(const std::string& order_id, causality::Epoch epoch);
+  void drop_order(const std::string& order_id, checkers::Epoch epoch);
 
  private:
   using InitRequest = contracts::verification::InitRequest;

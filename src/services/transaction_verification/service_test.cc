@@ -75,7 +75,7 @@ class ServiceTest : public ::testing::Test {
   base::FakeClock clock_{base::wall_from_civil({2026, 11, 22, 14, 0, 0})};
   base::SystemRandom random_;
   telemetry::Registry metrics_;
-  causality::OrderRegistry registry_{{.host = "verification"}, clock_};
+  checkers::OrderRegistry registry_{{.host = "verification"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   std::unique_ptr<Service> service_;

@@ -8,7 +8,7 @@ configure_file(command_summary.cc.in command_summary.cc @ONLY)
 
 bookstore_library(NAME reconcile_core LAYER 4
   HDRS recovery/reconcile_plan.h SRCS recovery/reconcile_plan.cc
-  DEPS base inventory_core orders_core payment_core EXTERNAL absl)
+  DEPS base inventory_core money orders_core payment_core EXTERNAL absl)
 
 bookstore_test(NAME reconcile_core_test LABELS fast pure DEPS reconcile_core
   SRCS recovery/reconcile_plan_test.cc)
@@ -39,12 +39,15 @@ bookstore_library(NAME cli LAYER 7
        recovery/reconcile_procedure.cc recovery/reconcile_store.cc
        fraud/admin_commands.cc
        "${CMAKE_CURRENT_BINARY_DIR}/command_summary.cc"
-  DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record configuration contracts crypto embedding embedding_core executor_client failure_policy_file fulfilment http operators operators_core orders orders_core platform rpc
-       fraud_detection_core fraud_detection_evaluation fraud_detection_learning fraud_store learning
-       payment_core postgres process reconcile_core shop_core shop_settings suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core documents_core
+  DEPS base catalogue catalogue_core catalogue_files catalogue_tables causality checkers checkout_core
+       cluster_record configuration contracts crypto documents_core embedding embedding_core executor_client
+       failure_policy failure_policy_file fraud_detection_core fraud_detection_evaluation fraud_detection_learning
+       fraud_store fulfilment http ids json keys learning money operators operators_core orders orders_core
+       payment_core platform postgres process reconcile_core rpc shop_core shop_settings suggestions
+       suggestions_core suggestions_training_core telemetry terminal validation
   EXTERNAL absl cli11 threads)
 
-bookstore_test(NAME cli_test LABELS fast database DEPS cli postgres_test_database
+bookstore_test(NAME cli_test LABELS fast database DEPS cli ids postgres_test_database
   SRCS admin_client_test.cc audit/audit_test.cc command_summary_test.cc common_options_test.cc ctl_test.cc catalogue/embed_jsonl_test.cc orders/override_periods_test.cc log_events_test.cc orders/order_trace_test.cc orders/order_text_test.cc
        demo/shop_client_test.cc orders/timeline_diagram_test.cc local/status_command_test.cc local/readiness_text_test.cc
        demo/fault_server_test.cc fraud/backtest_command_test.cc)
@@ -52,5 +55,5 @@ bookstore_test(NAME cli_test LABELS fast database DEPS cli postgres_test_databas
 bookstore_test(NAME reconcile_test LABELS fast database DEPS cli postgres_test_database
   SRCS recovery/reconcile_members_test.cc recovery/reconcile_store_test.cc)
 
-bookstore_test(NAME backup_test LABELS fast database TIMEOUT 300 DEPS cli postgres_test_database
+bookstore_test(NAME backup_test LABELS fast database TIMEOUT 300 DEPS cli keys postgres_test_database
   SRCS recovery/backup_test.cc)

@@ -3,10 +3,10 @@
 #include "base/bytes.h"
 #include "base/ip_address.h"
 #include "base/status.h"
-#include "keys/platform_key.h"
 #include "http/client.h"
 #include "http/public_url.h"
 #include "http/trusted_proxies.h"
+#include "keys/platform_key.h"
 #include "platform/state/endpoints.h"
 
 namespace bookstore::cli {
@@ -95,7 +95,7 @@ AdminClient::AdminClient(const AdminTarget& target, crypto::Secret token)
       agent_({.body_bytes_max = kAdminResponseBytesMax, .ca_file = target.ca_file}) {}
 
 absl::StatusOr<AdminClient> AdminClient::open(const AdminTarget& target) {
-  BOOKSTORE_ASSIGN_OR_RETURN(auto token, crypto::load_key_file(target.token_file));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto token, keys::load_key_file(target.token_file));
   return AdminClient(target, std::move(token));
 }
 

@@ -25,12 +25,12 @@
 #include "cli/recovery/backup_options.h"
 #include "cli/recovery/reconcile_command.h"
 #include "cli/suggestions/suggestions_command.h"
+#include "failure_policy/policy_file.h"
 #include "platform/postgres/temporary_database.h"
 #include "platform/state/address.h"
 #include "platform/state/install_paths.h"
 #include "process/options.h"
 #include "process/version.h"
-#include "failure_policy/policy_file.h"
 #include "telemetry/log.h"
 #include "terminal/console.h"
 
@@ -226,7 +226,7 @@ void add_check_shiviz(CLI::App& check, const ExitCode& exit_code) {
 }
 
 int check_policy_file(const std::filesystem::path& file) {
-  const auto policy = resilience::read_failure_policy(file);
+  const auto policy = failure_policy::read_failure_policy(file);
   if (!policy.ok()) return terminal::fail(policy.status());
   std::printf("failure policy '%s' is valid\n", policy->name.c_str());
   return 0;

@@ -12,10 +12,11 @@ bookstore_library(NAME platform LAYER 4
        service_specs.cc supervisor/signals.cc state/state_dir.cc supervisor/status_file.cc supervisor/supervisor.cc postgres/timeline_watch.cc wait_ready.cc postgres/temporary_database.cc
        postgres/database_checks.cc postgres/dump.cc postgres/schema.cc secrets.cc postgres/service_roles.cc state/original_folder.cc state/executor_folders.cc
        isolation/isolation.cc isolation/ownership.cc isolation/port_reservation.cc isolation/runtime_folder.cc isolation/service_users.cc
-  DEPS base catalogue catalogue_tables configuration contracts crypto executor_client failure_policy_file http json postgres rpc shop_core shop_settings telemetry terminal
+  DEPS base catalogue catalogue_tables configuration contracts crypto executor_client failure_policy
+       failure_policy_file http json keys postgres rpc shop_core shop_settings telemetry terminal
   EXTERNAL absl threads toml)
 
-bookstore_test(NAME platform_test DEPS platform
+bookstore_test(NAME platform_test DEPS keys platform
   SRCS state/address_test.cc certificates_test.cc secrets_test.cc isolation/isolation_test.cc supervisor/subprocess_test.cc state/endpoints_test.cc supervisor/background_writer_test.cc cluster_startup_test.cc supervisor/log_collector_test.cc os/ports_test.cc
        config/config_file_test.cc config/selling_options_test.cc fault_injection/fault_injector_test.cc postgres/postgres_versions_test.cc postgres/embedded_postgres_test.cc service_specs_test.cc state/original_folder_test.cc state/state_dir_test.cc supervisor/supervisor_test.cc)
 # For tests/fakes/base/file_call_recorder.h.

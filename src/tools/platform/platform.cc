@@ -12,10 +12,11 @@
 #include "base/health_issue.h"
 #include "base/status.h"
 #include "contracts/methods.h"
-#include "keys/platform_key.h"
+#include "failure_policy/policy_file.h"
 #include "http/client.h"
 #include "http/public_url.h"
 #include "json/json.h"
+#include "keys/platform_key.h"
 #include "platform/certificates.h"
 #include "platform/cluster_startup.h"
 #include "platform/config/config_file.h"
@@ -31,7 +32,6 @@
 #include "platform/state/original_folder.h"
 #include "platform/supervisor/status_file.h"
 #include "platform/wait_ready.h"
-#include "failure_policy/policy_file.h"
 #include "rpc/client.h"
 #include "telemetry/log.h"
 
@@ -123,7 +123,7 @@ absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(start_database());
   BOOKSTORE_RETURN_IF_ERROR(
       ensure_platform_key(state_, endpoints_.database, options_.reset_key, console_, stop_));
-  BOOKSTORE_RETURN_IF_ERROR(crypto::create_key_file(state_.fraud_key_file()));
+  BOOKSTORE_RETURN_IF_ERROR(keys::create_key_file(state_.fraud_key_file()));
   BOOKSTORE_RETURN_IF_ERROR(migrate_schema(endpoints_.database, console_, clock_).status());
   BOOKSTORE_RETURN_IF_ERROR(create_service_roles());
   BOOKSTORE_RETURN_IF_ERROR(is_live_mode(options_.settings)
@@ -135,7 +135,7 @@ absl::Status Platform::start() {
 }
 
 absl::Status Platform::check_policy() const {
-  const auto policy = resilience::read_failure_policy(endpoints_.failure_policy_file());
+  const auto policy = failure_policy::read_failure_policy(endpoints_.failure_policy_file());
   if (policy.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(base::str(policy.status().message()) +
                                     "; fix the file, or pass another with --failure-policy FILE");

@@ -73,7 +73,7 @@ class SecretsFolder {
             " differ; delete the wrong one and repeat this command");
       secret = found;
     }
-    if (secret.empty()) secret = base::to_hex(crypto::random_bytes(crypto::kPlatformKeySize));
+    if (secret.empty()) secret = base::to_hex(crypto::random_bytes(keys::kPlatformKeySize));
     for (const std::string& name : names) {
       if (!is_missing(folder_ / name)) continue;
       BOOKSTORE_RETURN_IF_ERROR(
@@ -108,7 +108,7 @@ class SecretsFolder {
 absl::Status check_secret_files(const fs::path& folder) {
   for (const fs::path& file : {folder / "orchestrator/platform.key", folder / "fraud/fraud.key"}) {
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(file));
-    if (!crypto::PlatformKey::parse(text))
+    if (!keys::PlatformKey::parse(text))
       return absl::FailedPreconditionError(file.string() + " is damaged; restore it from a backup");
   }
   for (const std::string_view role : contracts::kRoles) {

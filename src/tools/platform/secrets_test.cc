@@ -28,8 +28,8 @@ class SecretsTest : public ::testing::Test {
 TEST_F(SecretsTest, NewFolderHasUsableKeysAndMatchingPasswords) {
   const auto files = certificate_files(folder_ / "payment", "payment");
   EXPECT_TRUE(crypto::check_identity(files.authorities, files.certificate, files.key).ok());
-  EXPECT_TRUE(crypto::load_platform_key_file(folder_ / "orchestrator/platform.key").ok());
-  EXPECT_TRUE(crypto::load_key_file(folder_ / "fraud/fraud.key").ok());
+  EXPECT_TRUE(keys::load_platform_key_file(folder_ / "orchestrator/platform.key").ok());
+  EXPECT_TRUE(keys::load_key_file(folder_ / "fraud/fraud.key").ok());
   EXPECT_EQ(read_role_passwords(folder_ / "database")->at("payment"),
             text("payment/database.password"));
   EXPECT_NE(text("payment/database.password"), text("operator/database.password"));

@@ -4,7 +4,7 @@
 // providers. public_vectors_test.cc runs our rules on them.
 #include <array>
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 
 struct Vector {
   const char* input;
@@ -402,4 +402,4 @@ constexpr auto kPostalCodes = std::to_array<PostalCodes>({
     {"MC", "98000,98025", "123412,ab1234"},
 });
 
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

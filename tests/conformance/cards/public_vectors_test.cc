@@ -16,7 +16,7 @@
 #include "validation/country.h"
 #include "validation/postal_code.h"
 
-namespace bookstore::transaction_verification {
+namespace bookstore::validation {
 namespace {
 
 // Returns the brand of a number or prefix. If no range matches, returns the only brand with a range
@@ -180,4 +180,4 @@ TEST(PublicVectors, RejectsNumbersThatValidatorJsWronglyAccepts) {
 }
 
 }  // namespace
-}  // namespace bookstore::transaction_verification
+}  // namespace bookstore::validation

@@ -21,7 +21,7 @@ contracts::payment::TokeniseReply tokenise(const contracts::payment::TokeniseReq
   if (result.decline_code.empty()) reply.set_token("tok_" + request.order().order_id());
   reply.set_decline_code(result.decline_code);
   reply.set_brand(result.brand);
-  reply.set_last4(std::string(transaction_verification::last_four_digits(request.number())));
+  reply.set_last4(std::string(validation::last_four_digits(request.number())));
   return reply;
 }
 
@@ -157,12 +157,12 @@ FakeServices::Handler<FakeServices::Authorise> FakeServices::authorise_with(
   return [reply](rpc::ServerCall&, const contracts::payment::AuthoriseRequest&) { return reply; };
 }
 
-std::unique_ptr<rpc::Server> FakeServices::make_server(causality::OrderRegistry* registry) {
+std::unique_ptr<rpc::Server> FakeServices::make_server(checkers::OrderRegistry* registry) {
   return std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0", .threads = 64},
                                        clock_, registry);
 }
 
-void FakeServices::add_cleanup(rpc::Server& server, causality::OrderRegistry& registry) {
+void FakeServices::add_cleanup(rpc::Server& server, checkers::OrderRegistry& registry) {
   rpc::add_clean_up(server, registry, metrics_);
 }
 

@@ -106,8 +106,8 @@ class FakeServices {
   void handle(rpc::Server& server, const M& method, Handler<M> Handlers::*handler);
   template <class M>
   void handle_with_empty_reply(rpc::Server& server, const M& method);
-  std::unique_ptr<rpc::Server> make_server(causality::OrderRegistry* registry);
-  void add_cleanup(rpc::Server& server, causality::OrderRegistry& registry);
+  std::unique_ptr<rpc::Server> make_server(checkers::OrderRegistry* registry);
+  void add_cleanup(rpc::Server& server, checkers::OrderRegistry& registry);
   std::string start(rpc::Server& server);
   void serve_verification_init();
   void serve_fraud_init();
@@ -125,7 +125,7 @@ class FakeServices {
   std::atomic<size_t> submits_{0}, tokenised_{0};
 
   telemetry::Registry metrics_;
-  causality::OrderRegistry verification_registry_, fraud_registry_, suggestions_registry_;
+  checkers::OrderRegistry verification_registry_, fraud_registry_, suggestions_registry_;
   std::unique_ptr<rpc::Server> verification_server_, fraud_server_, suggestions_server_,
       payment_server_;
   executor_client::FakeExecutor executor_server_;

@@ -11,10 +11,10 @@
 
 #include "catalogue/store.h"
 #include "checkout/runner.h"
-#include "keys/key_ring.h"
 #include "crypto/secret.h"
 #include "executor_client/client.h"
 #include "json/json.h"
+#include "keys/key_ring.h"
 #include "orders/history_writer.h"
 #include "orders/store.h"
 #include "rpc/client.h"
@@ -82,7 +82,7 @@ struct Platform {
   orders::Store orders;
   orders::HistoryWriter histories;
   catalogue::Store catalogue;
-  crypto::KeyRing key{crypto::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock};
+  keys::KeyRing key{keys::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock};
   base::WorkerPool threads;
   Runner runner;
 };

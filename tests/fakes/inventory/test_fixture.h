@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/random.h"
+#include "ids/ids.h"
 #include "inventory/store.h"
 #include "tests/fakes/postgres/test_database.h"
 
@@ -56,7 +56,7 @@ class InventoryFixture : public ::testing::Test {
     return {result.row_or_die().int64("initial"), result.row_or_die().int64("held"),
             result.row_or_die().int64("sold"), result.row_or_die().int64("free")};
   }
-  std::string new_order() { return base::make_order_id(clock_, random_).value; }
+  std::string new_order() { return ids::make_order_id(clock_, random_).value; }
 
   // This and send_one() run Prepare, Commit or Abort with the fencing token `fence` (the leader's
   // Raft term). They fail the test on an error status.

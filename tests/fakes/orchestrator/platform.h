@@ -84,7 +84,7 @@ struct Platform {
   const base::Clock& clock;
   base::SystemRandom random;
   checkout::FakeServices services;
-  crypto::KeyRing key{crypto::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock};
+  keys::KeyRing key{keys::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock};
   process::Readiness readiness;
   shop::ActiveSettings settings{free_delivery_settings()};
   telemetry::Registry metrics;

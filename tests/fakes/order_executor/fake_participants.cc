@@ -89,7 +89,7 @@ std::vector<ClockedResult> FakeParticipants::finish_payment(const PaymentCall& c
       payments_.finish(call.operation, call.fence, call.orders, call.begin_result));
 }
 
-std::string FakeParticipants::audit(const base::OrderId& id) const {
+std::string FakeParticipants::audit(const ids::OrderId& id) const {
   using payment::State;
   const State state = payment_state(id);
   const auto [authorised, captured, voided] = effects(id);

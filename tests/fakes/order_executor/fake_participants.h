@@ -44,13 +44,13 @@ class FakeParticipants {
   payment::InMemoryIntents& provider() { return provider_; }
   void resolve_pending() { outage_ended_ = true; }
 
-  inventory::State inventory_state(const base::OrderId& id) const {
+  inventory::State inventory_state(const ids::OrderId& id) const {
     return inventory_.state_of(id.value);
   }
-  payment::State payment_state(const base::OrderId& id) const {
+  payment::State payment_state(const ids::OrderId& id) const {
     return payments_.state_of(id.value);
   }
-  payment::InMemoryIntents::Effects effects(const base::OrderId& id) const {
+  payment::InMemoryIntents::Effects effects(const ids::OrderId& id) const {
     return provider_.effects_of(id.value);
   }
 
@@ -58,7 +58,7 @@ class FakeParticipants {
   // captured at most once and that the provider's operations match its payment state. Returns the
   // first violation, or an empty string.
   std::string audit() const { return inventory_.audit(); }
-  std::string audit(const base::OrderId& id) const;
+  std::string audit(const ids::OrderId& id) const;
 
  private:
   inventory::InMemoryInventory inventory_;

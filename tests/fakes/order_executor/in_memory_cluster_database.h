@@ -44,7 +44,7 @@ struct InMemoryClusterDatabase {
 
   cluster_record::ClusterRow cluster = {};
   std::map<uint64_t, cluster_record::MemberRow> members = {};
-  std::map<base::OrderId, Order> orders = {};
+  std::map<ids::OrderId, Order> orders = {};
 
   // The fence rows of inventory and payment.
   std::string fence_cluster_id = {};

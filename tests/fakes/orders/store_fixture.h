@@ -40,7 +40,7 @@ class OrdersStore : public testing::Test {
   // has at most 32 bytes.
   Claim new_claim(const std::string& key_name = "key") {
     Claim claim;
-    claim.order_id = base::make_order_id(clock_, random_);
+    claim.order_id = ids::make_order_id(clock_, random_);
     claim.key_hash = key_name + std::string(32 - key_name.size(), '.');
     claim.fingerprint = std::string(32, 'f');
     claim.customer_key = std::string(32, 'c');
@@ -97,7 +97,7 @@ class OrdersStore : public testing::Test {
     EXPECT_TRUE(found.ok()) << found.status();
     return found.value_or(std::nullopt);
   }
-  Order read(const base::OrderId& id) {
+  Order read(const ids::OrderId& id) {
     auto order = store_->read(id, deadline());
     EXPECT_TRUE(order.ok()) << order.status();
     return order.value_or(Order{});

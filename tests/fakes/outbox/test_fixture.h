@@ -38,8 +38,8 @@ class OutboxTest : public orders::OrdersStore {
     return pool().query({array}, {}, deadline()).value().row_or_die().texts("texts");
   }
 
-  base::OrderId order_;
-  crypto::PlatformKey key_{crypto::Secret(std::string(32, 'k'))};
+  ids::OrderId order_;
+  keys::PlatformKey key_{crypto::Secret(std::string(32, 'k'))};
   const crypto::Secret secret_{std::string(kWebhookSecretBytes, 's')};
 };
 

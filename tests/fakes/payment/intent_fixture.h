@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "money/money.h"
 #include "payment/intents/authoriser.h"
 #include "payment/intents/intent_sweeper.h"
 #include "tests/fakes/payment/test_fixture.h"
@@ -14,7 +15,7 @@ namespace bookstore::payment {
 class IntentFixture : public PaymentFixture {
  protected:
   static constexpr base::DurationMs kNeverMs = 3'600'000;
-  inline static const base::Money kAmount{"EUR", 2599};
+  inline static const money::Money kAmount{"EUR", 2599};
 
   void TearDown() override {
     stop();

@@ -125,7 +125,7 @@ class IntentContract {
   // `operations` is what the ledger must list for the new intent at the end.
   void create(const std::string& alias, const std::string& operations) {
     const auto method = value(provider_.read_payment_method(alias, call()));
-    request_ = {base::make_order_id(clock_, random_).value,
+    request_ = {ids::make_order_id(clock_, random_).value,
                 {"EUR", 2599},
                 method ? method->id : alias,
                 std::string(32, '\xfe')};

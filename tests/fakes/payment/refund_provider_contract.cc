@@ -35,7 +35,7 @@ void check_refund_provider_contract(Provider& intents, RefundProvider& provider,
                                     base::Random& random) {
   using enum IntentResponse::Kind;
   const IntentCall call{base::Deadline::after(clock, 300'000)};
-  const std::string order = base::make_order_id(clock, random).value;
+  const std::string order = ids::make_order_id(clock, random).value;
   const std::string card = intents.read_payment_method("pm_card_visa", call).value().value().id;
   const auto created = intents.create_intent({order, {"EUR", 2599}, card, ""}, order + ":1", call);
   const PaymentReference payment{order, created.value().intent.id};
@@ -50,7 +50,7 @@ void check_refund_provider_contract(Provider& intents, RefundProvider& provider,
 
   const ProviderRefund first = refund("a", 500).refund;
   EXPECT_EQ(first.status, ProviderRefundStatus::kSucceeded);
-  EXPECT_EQ(first.amount, (base::Money{"EUR", 500}));
+  EXPECT_EQ(first.amount, (money::Money{"EUR", 500}));
   EXPECT_EQ(refund("a", 500).refund.id, first.id);
   EXPECT_EQ(refund("a", 501).kind, kInvalid);
   EXPECT_NE(refund("b", 500).refund.id, first.id);

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/random.h"
+#include "ids/ids.h"
 #include "payment/sandbox.h"
 #include "payment/vault.h"
 #include "tests/fakes/payment/refund_methods.h"
@@ -45,7 +45,7 @@ class PaymentFixture : public ::testing::Test {
     EXPECT_TRUE(result.ok()) << result.status();
     return *std::move(result);
   }
-  std::string new_order() { return base::make_order_id(clock_, random_).value; }
+  std::string new_order() { return ids::make_order_id(clock_, random_).value; }
 
   // Stores a card for `order` in the vault and returns its token, or an
   // empty string if it is declined.

@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "causality/recorder.h"
 #include "contracts/methods.h"
+#include "ids/ids.h"
 #include "validation/card.h"
 
 namespace bookstore::payment {
@@ -31,7 +31,7 @@ std::string make_number(const CardType& card_type) {
   std::string number = card_type.prefix;
   number.resize(card_type.digits - 1, '3');
   number += '0';
-  while (!transaction_verification::luhn_valid(number)) ++number.back();
+  while (!validation::luhn_valid(number)) ++number.back();
   return number;
 }
 
@@ -53,7 +53,7 @@ class Contract {
     const std::string label =
         absl::StrCat("a card of ", card_type.digits, " digits, ", card_type.brand, ": ");
     const std::string number = make_number(card_type);
-    const std::string order = base::make_order_id(clock_, random_).value;
+    const std::string order = ids::make_order_id(clock_, random_).value;
     const auto reply = call(order, number, card_type.cvc);
     if (!reply.ok()) return expect(false, label + reply.status().ToString());
     expect(reply->decline_code().empty(), label + "declined with " + reply->decline_code());
@@ -69,7 +69,7 @@ class Contract {
 
   void expect_declined(const std::string& label, const std::string& number,
                        const std::string& decline_code) {
-    const auto reply = call(base::make_order_id(clock_, random_).value, number, "123");
+    const auto reply = call(ids::make_order_id(clock_, random_).value, number, "123");
     if (!reply.ok())
       return expect(false, label + " failed with status " + reply.status().ToString());
     expect(reply->decline_code() == decline_code,

@@ -145,7 +145,7 @@ void Model::executor_transitions(const State& state, Add add) {
                           describe(next));
     });
   };
-  const base::OrderId& id = order_id(0);
+  const ids::OrderId& id = order_id(0);
   const order_executor::Order* order = executor_.order(state);
   if (order == nullptr) {
     if (!state.submit_sent) return;

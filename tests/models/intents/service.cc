@@ -18,7 +18,7 @@ using payment::LockedRows;
 using payment::Writes;
 
 const std::string kOrder = "order-0", kToken = "card", kCard = "pm_checked", kHost = "payment";
-const base::Money kAmount{"EUR", 500};
+const money::Money kAmount{"EUR", 500};
 const std::vector<payment::OrderCall> kOrderCalls = {{kOrder, kToken, kAmount, {}}};
 constexpr std::string_view kTryId = "new-try";
 constexpr uint64_t kFence = 1;  // Calls of former leaders are not fenced, which is the worst case.

@@ -41,7 +41,7 @@ list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${copies}/src/" OUTPUT_VARIABLE 
 target_include_directories(raft_sim_mutants PRIVATE ${copied_roots} "${CMAKE_SOURCE_DIR}"
   ${BOOKSTORE_INCLUDE_ROOTS})
 target_link_libraries(raft_sim_mutants PRIVATE base causality cluster_record_core orders_core participant_core
-  transaction_verification_core)
+  crash ids money validation)
 set_target_properties(raft_sim_mutants PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin"
                       EXPORT_COMPILE_COMMANDS OFF)
 

@@ -89,8 +89,8 @@ class DiscoveryTest : public ::testing::Test {
   }
 
   void limit_calls_to(base::DurationMs deadline_ms) {
-    resilience::FailurePolicy policy;
-    policy.calls[{"fraud", resilience::TrafficClass::kCheckout}].deadline_ms = deadline_ms;
+    failure_policy::FailurePolicy policy;
+    policy.calls[{"fraud", failure_policy::TrafficClass::kCheckout}].deadline_ms = deadline_ms;
     policies_.use(policy);
   }
   CallOptions options(std::string instance = {}) const {
@@ -114,7 +114,7 @@ class DiscoveryTest : public ::testing::Test {
 
   base::FakeClock clock_;
   base::SeededRandom random_{1};
-  resilience::ActivePolicy policies_{resilience::FailurePolicy()};
+  failure_policy::ActivePolicy policies_{failure_policy::FailurePolicy()};
   Replica a_, b_;
   const FakeDns dns_;
   std::optional<Client> client_;
@@ -244,8 +244,8 @@ TEST_F(DiscoveryTest, OpenBreakerAdmitsProbeAsSoonAsRestartedInstanceIsConnected
 }
 
 TEST_F(DiscoveryTest, OverrideAppliesToInstanceAddedLater) {
-  policies_.set_override({"fraud", resilience::TrafficClass::kCheckout},
-                         resilience::ActivePolicy::Mode::kForcedOpen);
+  policies_.set_override({"fraud", failure_policy::TrafficClass::kCheckout},
+                         failure_policy::ActivePolicy::Mode::kForcedOpen);
   dns_.publish({a_.address});
   EXPECT_FALSE(score().ok());
   EXPECT_EQ(a_.calls, 0);

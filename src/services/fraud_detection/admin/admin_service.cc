@@ -5,13 +5,13 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "fraud_detection/evaluation/promotion.h"
 #include "fraud_detection/learning/model_file.h"
 #include "fraud_detection/store/examples.h"
 #include "fraud_detection/store/labels.h"
 #include "fraud_detection/store/lists.h"
+#include "ids/ids.h"
 #include "rpc/error_detail.h"
 
 namespace bookstore::fraud_detection {
@@ -38,8 +38,8 @@ absl::Status no_assessment() {
 }
 
 absl::Status check_order_id(const std::string& text, const std::string& field) {
-  return base::parse_order_id(text) ? absl::OkStatus()
-                                    : invalid_request(field + " must be an order id");
+  return ids::parse_order_id(text) ? absl::OkStatus()
+                                   : invalid_request(field + " must be an order id");
 }
 
 absl::StatusOr<size_t> page_size(uint32_t limit) {
@@ -153,7 +153,7 @@ absl::StatusOr<fraud::WithdrawLabelReply> AdminService::withdraw_label(
 absl::StatusOr<fraud::ListLabelsReply> AdminService::list_labels(
     const fraud::ListLabelsRequest& request, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const size_t limit, page_size(request.limit()));
-  if (!request.cursor().empty() && !base::parse_order_id(request.cursor()))
+  if (!request.cursor().empty() && !ids::parse_order_id(request.cursor()))
     return invalid_request("cursor must be the next_cursor of the previous page");
   return store::list_labels(pool_, request.cursor(), limit, deadline);
 }

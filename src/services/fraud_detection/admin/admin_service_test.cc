@@ -5,12 +5,12 @@
 
 #include <thread>
 
-#include "ids/ids.h"
 #include "checkers/order_registry.h"
 #include "crypto/hash.h"
 #include "fraud_detection/learning/model_file.h"
 #include "fraud_detection/service.h"
 #include "fraud_detection/store/lists.h"
+#include "ids/ids.h"
 #include "rpc/client.h"
 #include "rpc/error_detail.h"
 #include "tests/fakes/postgres/test_database.h"
@@ -38,7 +38,7 @@ struct AdminInstance {
   const base::Clock& clock = pool.clock();
   base::SystemRandom random;
   telemetry::Registry metrics;
-  causality::OrderRegistry registry{{.host = "fraud"}, clock};
+  checkers::OrderRegistry registry{{.host = "fraud"}, clock};
   const crypto::Secret key{std::string_view("platform key of thirty-two bytes")};
   ActiveRules rules{{}};
   IpCountries ip_countries;
@@ -79,7 +79,7 @@ class FraudAdminTest : public testing::Test {
   }
 
   std::string new_order() {
-    const std::string id = base::make_order_id(pool().clock(), instance_->random).value;
+    const std::string id = ids::make_order_id(pool().clock(), instance_->random).value;
     sql("INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
         "tax_included, tax_country, delivery_days_min, delivery_days_max,"
         " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"

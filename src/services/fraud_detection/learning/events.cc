@@ -6,10 +6,10 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/ascii.h"
-#include "money/currency.h"
 #include "base/ip_address.h"
 #include "base/status.h"
 #include "fraud_detection/tables/email_domain.h"
+#include "money/currency.h"
 
 namespace bookstore::fraud_detection {
 
@@ -108,7 +108,7 @@ class EventReader {
   absl::Status read_amount(const Row& row, Event& event) const {
     event.currency = upper_case_field(row, currency_);
     if (event.currency.empty()) event.currency = in_pence_ ? "GBP" : options_.currency;
-    const std::optional<int> decimals = base::currency_decimals(event.currency);
+    const std::optional<int> decimals = money::currency_decimals(event.currency);
     if (!decimals) return row.error(*currency_, "must be an ISO 4217 code, such as EUR");
     if (amount_minor_) {
       BOOKSTORE_ASSIGN_OR_RETURN(event.amount_minor,
@@ -215,7 +215,7 @@ Order order_of_event(const Event& event) {
 
 absl::StatusOr<std::vector<Event>> read_events(const learning::DataFile& file,
                                                const EventFileOptions& options) {
-  if (!base::currency_decimals(options.currency)) {
+  if (!money::currency_decimals(options.currency)) {
     return absl::InvalidArgumentError("the default currency must be an ISO 4217 code, such as EUR");
   }
   if (options.start_ms < 0 || options.start_ms > kEventTimeMaxMs) {

@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "absl/container/flat_hash_set.h"
-#include "ids/ids.h"
 #include "fraud_detection/store/sql.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "postgres/decode.h"
 
@@ -157,7 +157,7 @@ absl::Status write_assessments(postgres::Pool& pool, std::span<const Assessment>
   absl::flat_hash_set<std::string> seen;
   std::vector<const Assessment*> rows;
   for (auto one = assessments.rbegin(); one != assessments.rend(); ++one) {
-    if (base::parse_order_id(one->order_id) && seen.insert(one->order_id).second)
+    if (ids::parse_order_id(one->order_id) && seen.insert(one->order_id).second)
       rows.push_back(&*one);
   }
   using postgres::column;

@@ -1,9 +1,9 @@
 #include "fraud_detection/store/labels.h"
 
 #include "absl/container/flat_hash_set.h"
-#include "ids/ids.h"
 #include "fraud_detection/store/assessments.h"
 #include "fraud_detection/store/sql.h"
+#include "ids/ids.h"
 #include "postgres/decode.h"
 
 namespace bookstore::fraud_detection::store {
@@ -184,7 +184,7 @@ absl::StatusOr<PutLabelsReply> put_labels(postgres::Pool& pool, std::span<const 
   // A malformed id may hold bytes that PostgreSQL rejects. It is reported as an unknown order.
   std::vector<std::string> ids;
   for (const NewLabel& one : labels)
-    ids.push_back(base::parse_order_id(one.label.order_id()) ? one.label.order_id() : "");
+    ids.push_back(ids::parse_order_id(one.label.order_id()) ? one.label.order_id() : "");
   PutLabelsReply reply;
   const auto put = [&](postgres::Transaction& transaction) -> absl::Status {
     const base::WallMs now_ms = pool.clock().wall_ms();

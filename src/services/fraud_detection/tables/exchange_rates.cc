@@ -55,7 +55,7 @@ double rate_of(std::string_view currency, const ExchangeRates& overrides) {
 }  // namespace
 
 double in_euros(int64_t amount_minor, std::string_view currency, const ExchangeRates& overrides) {
-  const double minor_per_unit = std::pow(10, base::currency_decimals(currency).value_or(2));
+  const double minor_per_unit = std::pow(10, money::currency_decimals(currency).value_or(2));
   return static_cast<double>(amount_minor) / minor_per_unit / rate_of(currency, overrides);
 }
 

@@ -74,14 +74,14 @@ std::optional<ActionRequest> parse_action_request(http::Exchange& exchange,
 
 http::Handler with_order_id(OrderHandler handler) {
   return [handler = std::move(handler)](const std::shared_ptr<http::Exchange>& exchange) {
-    const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+    const auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
     if (!order_id) return respond_error(*exchange, "no_such_order");
     handler(exchange, *order_id);
   };
 }
 
 bool require_order(const RouteContext& context, http::Exchange& exchange,
-                   const base::OrderId& order_id) {
+                   const ids::OrderId& order_id) {
   const auto order =
       context.orders.read(order_id, context.deadline_after(RouteContext::kAdminTimeoutMs));
   if (absl::IsNotFound(order.status())) {

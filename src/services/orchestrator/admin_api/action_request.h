@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "ids/ids.h"
 #include "checkout/api/field_reader.h"
 #include "http/router.h"
+#include "ids/ids.h"
 #include "orchestrator/route_context.h"
 
 namespace bookstore::orchestrator {
@@ -46,11 +46,11 @@ std::optional<ActionRequest> parse_action_request(http::Exchange& exchange,
                                                   const ReadFields& read_more = nullptr);
 
 using OrderHandler =
-    std::function<void(const std::shared_ptr<http::Exchange>&, const base::OrderId&)>;
+    std::function<void(const std::shared_ptr<http::Exchange>&, const ids::OrderId&)>;
 // Passes the path parameter `id` to `handler`, or responds with 404 if it is not an order id.
 http::Handler with_order_id(OrderHandler handler);
 // Returns true if the order exists, and otherwise sends an error response. Blocks.
 bool require_order(const RouteContext& context, http::Exchange& exchange,
-                   const base::OrderId& order_id);
+                   const ids::OrderId& order_id);
 
 }  // namespace bookstore::orchestrator

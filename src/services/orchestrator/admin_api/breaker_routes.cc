@@ -7,10 +7,10 @@
 #include <thread>
 #include <utility>
 
+#include "failure_policy/policy_file.h"
 #include "json/json.h"
 #include "orchestrator/admin_api/action_request.h"
 #include "orchestrator/middleware/problems.h"
-#include "failure_policy/policy_file.h"
 #include "rpc/health.h"
 #include "telemetry/log.h"
 
@@ -18,9 +18,9 @@ namespace bookstore::orchestrator {
 namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
-using resilience::ActivePolicy;
-using resilience::FailurePolicy;
-using resilience::TrafficClass;
+using failure_policy::ActivePolicy;
+using failure_policy::FailurePolicy;
+using failure_policy::TrafficClass;
 using Mode = ActivePolicy::Mode;
 
 constexpr std::chrono::milliseconds kLeaderPollInterval{50};
@@ -36,7 +36,8 @@ std::optional<FailurePolicy::Target> target_of(const http::Request& request,
   const std::string target = request.path_param("target");
   const std::string traffic_class = request.path_param("traffic_class");
   for (const auto policy = policies.current(); const auto& [known, call] : policy->calls) {
-    if (known.first == target && resilience::to_text(known.second) == traffic_class) return known;
+    if (known.first == target && failure_policy::to_text(known.second) == traffic_class)
+      return known;
   }
   return std::nullopt;
 }
@@ -44,7 +45,7 @@ std::optional<FailurePolicy::Target> target_of(const http::Request& request,
 std::string breaker_choices(const ActivePolicy& policies) {
   std::string text = "Use one of ";
   for (const auto policy = policies.current(); const auto& [target, call] : policy->calls)
-    text += target.first + "/" + std::string(resilience::to_text(target.second)) + ", ";
+    text += target.first + "/" + std::string(failure_policy::to_text(target.second)) + ", ";
   return text + "each with mode forced_open, observing or automatic.";
 }
 
@@ -59,7 +60,7 @@ bool leader_has_applied(const RouteContext& context, const FailurePolicy::Target
     // A call in flight may still charge a card.
     if (mode == Mode::kForcedOpen && report.in_flight > 0) return false;
     return report.by_operator &&
-           resilience::to_text(report.snapshot.state) == resilience::to_text(mode);
+           resilience::to_text(report.snapshot.state) == failure_policy::to_text(mode);
   });
 }
 
@@ -102,8 +103,8 @@ void store_override(const RouteContext& context, http::Exchange& exchange,
   telemetry::log(telemetry::Level::kWarning, "operator_action",
                  {{"action", "breaker"},
                   {"peer", target.first},
-                  {"traffic_class", std::string(resilience::to_text(target.second))},
-                  {"mode", std::string(resilience::to_text(breaker_override.mode))},
+                  {"traffic_class", std::string(failure_policy::to_text(target.second))},
+                  {"mode", std::string(failure_policy::to_text(breaker_override.mode))},
                   {"by", breaker_override.by},
                   {"reason", breaker_override.reason},
                   {"outcome", stored.ok() ? "done" : "unknown"}});
@@ -120,7 +121,7 @@ void store_override(const RouteContext& context, http::Exchange& exchange,
 void set_breaker(const RouteContext& context, const ExchangePtr& exchange) {
   const http::Request& request = exchange->request();
   const auto target = target_of(request, *context.policies);
-  const auto mode = resilience::mode_from_text(request.path_param("mode"));
+  const auto mode = failure_policy::mode_from_text(request.path_param("mode"));
   if (!target || !mode)
     return respond_error(*exchange, "no_such_breaker", breaker_choices(*context.policies));
   const auto action_request = parse_action_request(*exchange);
@@ -134,11 +135,11 @@ json::Object policy_json(const ActivePolicy& policies) {
   json::Array forced;
   for (const auto& [target, mode] : policies.overrides()) {
     forced.push_back({{"target", target.first},
-                      {"traffic_class", resilience::to_text(target.second)},
-                      {"mode", resilience::to_text(mode)}});
+                      {"traffic_class", failure_policy::to_text(target.second)},
+                      {"mode", failure_policy::to_text(mode)}});
   }
   const std::string file_error = policies.load_error();
-  return {{"policy", resilience::to_json(*policies.current())},
+  return {{"policy", failure_policy::to_json(*policies.current())},
           {"forced", std::move(forced)},
           {"file_error", file_error.empty() ? json::Value(nullptr) : json::Value(file_error)}};
 }

@@ -17,6 +17,6 @@ namespace bookstore::orchestrator {
 void add_breaker_routes(AdminRouter& router, const RouteContext& context);
 
 // Returns the response body of both routes (schema ActivePolicy in openapi.json).
-json::Object policy_json(const resilience::ActivePolicy& policies);
+json::Object policy_json(const failure_policy::ActivePolicy& policies);
 
 }  // namespace bookstore::orchestrator

@@ -4,21 +4,21 @@
 
 #include <atomic>
 
+#include "failure_policy/policy_file.h"
 #include "json/json.h"
 #include "orchestrator/middleware/openapi.h"
-#include "failure_policy/policy_file.h"
 #include "rpc/breaker_wire.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
-using resilience::ActivePolicy;
-using resilience::TrafficClass;
+using failure_policy::ActivePolicy;
+using failure_policy::TrafficClass;
 
 class BreakerRoutesTest : public ApiTest {
  protected:
-  BreakerRoutesTest() { policies_.use(resilience::built_in_failure_policy()); }
+  BreakerRoutesTest() { policies_.use(failure_policy::built_in_failure_policy()); }
   ~BreakerRoutesTest() override {
     policies_.clear_override(fraud_);
     policies_.use(before_);
@@ -36,7 +36,7 @@ class BreakerRoutesTest : public ApiTest {
 
   const ActivePolicy::Target fraud_{"fraud", TrafficClass::kCheckout};
   ActivePolicy& policies_ = ActivePolicy::of_process();
-  const resilience::FailurePolicy before_ = *policies_.current();
+  const failure_policy::FailurePolicy before_ = *policies_.current();
 };
 
 TEST_F(BreakerRoutesTest, ActivePolicyMatchesSchema) {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "failure_policy/policy_file.h"
 #include "json/json.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/orders_api/timeline_route.h"
-#include "failure_policy/policy_file.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -36,11 +36,11 @@ json::Object change_json(const rpc::BreakerReport::Change& change) {
 }
 
 json::Value override_json(const orders::ForcedBreakers::OverrideMap& overrides,
-                          const resilience::ActivePolicy::Target& target) {
+                          const failure_policy::ActivePolicy::Target& target) {
   const auto found = overrides.find(target);
   if (found == overrides.end()) return nullptr;
   const auto& [mode, by, reason] = found->second;
-  return json::Object{{"mode", resilience::to_text(mode)}, {"by", by}, {"reason", reason}};
+  return json::Object{{"mode", failure_policy::to_text(mode)}, {"by", by}, {"reason", reason}};
 }
 
 // Registers GET /admin/v1/orders/{id}/`suffix`. `handler` runs on a database thread, and only if
@@ -51,7 +51,7 @@ void add_order_detail_route(AdminRouter& router, const RouteContext& context,
   router.add_blocking("GET", "/admin/v1/orders/{id}/" + suffix,
                       [&context, handler = std::move(handler)](const ExchangePtr& exchange) {
                         const auto order_id =
-                            base::parse_order_id(exchange->request().path_param("id"));
+                            ids::parse_order_id(exchange->request().path_param("id"));
                         if (!order_id) return respond_error(*exchange, "no_such_order");
                         const auto order = context.orders.read(
                             *order_id, context.deadline_after(RouteContext::kAdminTimeoutMs));
@@ -72,7 +72,7 @@ json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_
     if (change.at_ms >= since_ms) changes.push_back(change_json(change));
   }
   return {{"target", breaker.peer},
-          {"traffic_class", resilience::to_text(breaker.traffic_class)},
+          {"traffic_class", failure_policy::to_text(breaker.traffic_class)},
           {"name", breaker.name},
           {"address", breaker.address},
           {"state", resilience::to_text(now.state)},

@@ -16,7 +16,7 @@ namespace {
 
 using ::testing::ElementsAre;
 
-const base::OrderId kLoggedOrder{"ord_01J0000000000000000000000A"};
+const ids::OrderId kLoggedOrder{"ord_01J0000000000000000000000A"};
 
 executor_client::MemberStatus member(uint64_t id, uint64_t term, bool is_leader) {
   contracts::executor::StatusReply status;

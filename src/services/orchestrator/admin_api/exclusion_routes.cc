@@ -1,8 +1,8 @@
 #include "orchestrator/admin_api/exclusion_routes.h"
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "catalogue/exclusions.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
@@ -28,7 +28,7 @@ void show_exclusions(const RouteContext& context, http::Exchange& exchange) {
 
 void change_exclusion(const RouteContext& context, http::Exchange& exchange) {
   const std::string book_id = exchange.request().path_param("id");
-  if (!base::valid_book_id(book_id)) return respond_error(exchange, "no_such_book");
+  if (!ids::valid_book_id(book_id)) return respond_error(exchange, "no_such_book");
   const auto change = exchange.request().method == "POST" ? catalogue::exclude_from_suggestions
                                                           : catalogue::include_in_suggestions;
   const auto result =

@@ -6,7 +6,7 @@
 namespace bookstore::orchestrator {
 
 std::vector<LogLine> read_order_log(const std::filesystem::path& folder,
-                                    const base::OrderId& order_id, base::WallMs from_ms,
+                                    const ids::OrderId& order_id, base::WallMs from_ms,
                                     base::WallMs until_ms) {
   const std::string from = base::format_rfc3339(from_ms), until = base::format_rfc3339(until_ms);
   const auto matches = [&](const LogLine& line) {

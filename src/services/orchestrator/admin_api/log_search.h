@@ -18,7 +18,7 @@ inline constexpr size_t kLogLinesMax = 500;
 // latest kLogLinesMax matches, oldest first. Blocks while it reads up to two files of 8 MiB per
 // service.
 std::vector<LogLine> read_order_log(const std::filesystem::path& folder,
-                                    const base::OrderId& order_id, base::WallMs from_ms,
+                                    const ids::OrderId& order_id, base::WallMs from_ms,
                                     base::WallMs until_ms);
 
 }  // namespace bookstore::orchestrator

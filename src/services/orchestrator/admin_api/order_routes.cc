@@ -40,7 +40,7 @@ base::Deadline admin_deadline(const RouteContext& context) {
 // Responds with the order's database row, its state in the executor and `warning`, unless that is
 // empty. Blocks.
 void respond_with_admin_order(const RouteContext& context, const ExchangePtr& exchange,
-                              const base::OrderId& order_id, std::string_view warning) {
+                              const ids::OrderId& order_id, std::string_view warning) {
   const auto view = orders::read_operator_view(context.pool, order_id, admin_deadline(context));
   if (absl::IsNotFound(view.status())) return respond_error(*exchange, "no_such_order");
   if (!view.ok()) return respond_database_error(*exchange, view.status());
@@ -54,7 +54,7 @@ void respond_with_admin_order(const RouteContext& context, const ExchangePtr& ex
 }
 
 void show_admin_order(const RouteContext& context, const ExchangePtr& exchange,
-                      const base::OrderId& order_id) {
+                      const ids::OrderId& order_id) {
   respond_with_admin_order(context, exchange, order_id, "");
 }
 
@@ -119,7 +119,7 @@ void show_cluster(const RouteContext& context, const ExchangePtr& exchange) {
 
 // --- Actions ---
 
-void log_action(std::string_view action, const base::OrderId& order_id,
+void log_action(std::string_view action, const ids::OrderId& order_id,
                 const ActionRequest& action_request, std::string_view outcome) {
   telemetry::log(telemetry::Level::kInfo, "operator_action",
                  {{"action", std::string(action)},
@@ -135,7 +135,7 @@ enum class Finding { kGenuine, kFraud, kNone };
 // Labels an order whose decision is stored. Orders are often in review because fraud detection is
 // unavailable, so a failure results only in a warning. Blocks.
 void finish_review(const RouteContext& context, const ExchangePtr& exchange,
-                   const base::OrderId& order_id, const std::string& by, Finding finding) {
+                   const ids::OrderId& order_id, const std::string& by, Finding finding) {
   if (finding == Finding::kNone) return show_admin_order(context, exchange, order_id);
   const absl::Status labelled =
       record_review_label(context, *exchange, order_id, finding == Finding::kFraud, by);
@@ -150,7 +150,7 @@ void finish_review(const RouteContext& context, const ExchangePtr& exchange,
 }
 
 void respond_to_review(const RouteContext& context, const ExchangePtr& exchange,
-                       const base::OrderId& order_id, const std::string& by, Finding finding,
+                       const ids::OrderId& order_id, const std::string& by, Finding finding,
                        const absl::StatusOr<ReviewResult>& verdict) {
   if (absl::IsResourceExhausted(verdict.status())) return respond_error(*exchange, "overloaded");
   if (!verdict.ok())
@@ -170,7 +170,7 @@ void respond_to_review(const RouteContext& context, const ExchangePtr& exchange,
   }
 }
 
-void review(const RouteContext& context, const ExchangePtr& exchange, const base::OrderId& order_id,
+void review(const RouteContext& context, const ExchangePtr& exchange, const ids::OrderId& order_id,
             const ActionRequest& action_request, Finding finding) {
   const bool approve = finding == Finding::kGenuine;
   // The note may describe the customer, so it is stored only in the order, where it can be erased.
@@ -193,7 +193,7 @@ void review(const RouteContext& context, const ExchangePtr& exchange, const base
 }
 
 void respond_to_command(const RouteContext& context, const ExchangePtr& exchange,
-                        const base::OrderId& order_id, const absl::StatusOr<AdminReply>& result) {
+                        const ids::OrderId& order_id, const absl::StatusOr<AdminReply>& result) {
   if (absl::IsUnavailable(result.status()))
     return respond_error(*exchange, "no_leader",
                          "The executor cluster has no leader. Retry after one is elected.");
@@ -215,7 +215,7 @@ using ExecutorCommand = decltype(&executor_client::Client::retry_order);
 // Sends a retry or abort command to the executor. Responds with 404 without calling the executor if
 // the order does not exist. Blocks.
 void run_executor_command(const RouteContext& context, const ExchangePtr& exchange,
-                          const base::OrderId& order_id, const ActionRequest& action_request,
+                          const ids::OrderId& order_id, const ActionRequest& action_request,
                           std::string_view action, ExecutorCommand method) {
   if (!require_order(context, *exchange, order_id)) return;
   const auto result = (context.executor.*method)(
@@ -230,23 +230,23 @@ void run_executor_command(const RouteContext& context, const ExchangePtr& exchan
 // --- Routes ---
 
 using ActionHandler =
-    std::function<void(const ExchangePtr&, const base::OrderId&, const ActionRequest&)>;
+    std::function<void(const ExchangePtr&, const ids::OrderId&, const ActionRequest&)>;
 
 http::Handler with_action(ActionHandler handler) {
   return with_order_id(
-      [handler = std::move(handler)](const ExchangePtr& exchange, const base::OrderId& order_id) {
+      [handler = std::move(handler)](const ExchangePtr& exchange, const ids::OrderId& order_id) {
         if (const auto action_request = parse_action_request(*exchange))
           handler(exchange, order_id, *action_request);
       });
 }
 
 void approve_order(const RouteContext& context, const ExchangePtr& exchange,
-                   const base::OrderId& order_id, const ActionRequest& action_request) {
+                   const ids::OrderId& order_id, const ActionRequest& action_request) {
   review(context, exchange, order_id, action_request, Finding::kGenuine);
 }
 
 void decline_order(const RouteContext& context, const ExchangePtr& exchange,
-                   const base::OrderId& order_id) {
+                   const ids::OrderId& order_id) {
   std::string label;
   const auto action_request = parse_action_request(*exchange, [&](checkout::FieldReader& reader) {
     label = reader.optional_code("label", kFindingCharactersMax);
@@ -259,13 +259,13 @@ void decline_order(const RouteContext& context, const ExchangePtr& exchange,
 }
 
 void retry_order(const RouteContext& context, const ExchangePtr& exchange,
-                 const base::OrderId& order_id, const ActionRequest& action_request) {
+                 const ids::OrderId& order_id, const ActionRequest& action_request) {
   run_executor_command(context, exchange, order_id, action_request, "retry",
                        &executor_client::Client::retry_order);
 }
 
 void abort_order(const RouteContext& context, const ExchangePtr& exchange,
-                 const base::OrderId& order_id, const ActionRequest& action_request) {
+                 const ids::OrderId& order_id, const ActionRequest& action_request) {
   if (action_request.reason.empty()) {
     return respond_error(*exchange, "validation_failed", "",
                          {{"/reason", "required", "A reason is required to abort an order."}});
@@ -283,7 +283,7 @@ void abort_order(const RouteContext& context, const ExchangePtr& exchange,
 
 // Resolves the payment, and then resumes the order if it needs attention. Blocks.
 void resolve_order(const RouteContext& context, const ExchangePtr& exchange,
-                   const base::OrderId& order_id, const ActionRequest& action_request) {
+                   const ids::OrderId& order_id, const ActionRequest& action_request) {
   if (!require_order(context, *exchange, order_id)) return;
   const std::string& traceparent = exchange->request().traceparent;
   contracts::payment::ResolvePaymentRequest request;

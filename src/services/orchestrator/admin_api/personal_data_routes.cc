@@ -56,7 +56,7 @@ CustomerRequest read_customer_fields(json::Object fields, CustomerAction action,
   request.email = reader.code("email", kEmailCharactersMax);
   if (action == CustomerAction::kExport) {
     request.cursor = reader.optional_code("cursor", kEmailCharactersMax);
-    if (!request.cursor.empty() && !base::parse_order_id(request.cursor))
+    if (!request.cursor.empty() && !ids::parse_order_id(request.cursor))
       reader.reject("cursor", "invalid", "Must be the next_cursor of the previous page.");
   }
   reader.reject_unknown_fields();
@@ -100,7 +100,7 @@ json::Object exported_order(const orders::OperatorView& view, const std::string&
 
 // Returns the order's fraud record, with its features by name and without those that are 0. It is
 // read from the database, so that an export does not depend on the fraud detection service.
-absl::StatusOr<json::Value> exported_fraud_record(postgres::Pool& pool, const base::OrderId& id,
+absl::StatusOr<json::Value> exported_fraud_record(postgres::Pool& pool, const ids::OrderId& id,
                                                   base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, orders::fraud_record_of(pool, id, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(json::Value record, json::parse(text, {.round_large_numbers = true}));

@@ -43,7 +43,7 @@ void respond_sandbox_refusal(http::Exchange& exchange, const char* code,
 }
 
 void simulate_sandbox_event(const RouteContext& context, http::Exchange& exchange,
-                            const base::OrderId& order_id) {
+                            const ids::OrderId& order_id) {
   SimulateSandboxEventRequest request;
   request.set_order_id(order_id.value);
   if (!read_body_fields(exchange, [&](auto& reader) { read_sandbox_event(reader, request); }) ||
@@ -71,7 +71,7 @@ void simulate_sandbox_event(const RouteContext& context, http::Exchange& exchang
 
 void add_sandbox_route(AdminRouter& router, const RouteContext& context) {
   router.add_blocking("POST", "/admin/v1/orders/{id}/sandbox",
-                      with_order_id([&context](const auto& exchange, const base::OrderId& id) {
+                      with_order_id([&context](const auto& exchange, const ids::OrderId& id) {
                         simulate_sandbox_event(context, *exchange, id);
                       }));
 }

@@ -50,7 +50,7 @@ std::optional<std::string> authenticate_customer(http::Exchange& exchange,
 std::optional<orders::LinkAccess> require_link_access(http::Exchange& exchange,
                                                       const RouteContext& context,
                                                       const Shopper& shopper,
-                                                      const base::OrderId& requested) {
+                                                      const ids::OrderId& requested) {
   auto access = orders::find_link_access(context.pool, shopper.linked_order, requested,
                                          context.deadline_after(RouteContext::kPurchaseTimeoutMs));
   if (!access.ok()) {
@@ -62,7 +62,7 @@ std::optional<orders::LinkAccess> require_link_access(http::Exchange& exchange,
 }
 
 std::optional<Viewer> viewer_of_order(http::Exchange& exchange, const RouteContext& context,
-                                      const Shopper& shopper, const base::OrderId& order_id) {
+                                      const Shopper& shopper, const ids::OrderId& order_id) {
   if (shopper.linked_order.value.empty()) return Viewer{shopper.customer_id};
   const auto access = require_link_access(exchange, context, shopper, order_id);
   return access ? std::optional(Viewer{access->customer_id, /*by_link=*/true}) : std::nullopt;

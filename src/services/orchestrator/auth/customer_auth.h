@@ -31,7 +31,7 @@ std::optional<std::string> authenticate_customer(http::Exchange& exchange,
 // is set, and none for an anonymous request.
 struct Shopper {
   std::string customer_id = {};
-  base::OrderId linked_order = {};
+  ids::OrderId linked_order = {};
 };
 
 // Returns nullopt unless `token` is a valid customer token or the valid token of an order link.
@@ -48,11 +48,11 @@ std::optional<Shopper> authenticate_shopper(http::Exchange& exchange, const Rout
 std::optional<orders::LinkAccess> require_link_access(http::Exchange& exchange,
                                                       const RouteContext& context,
                                                       const Shopper& shopper,
-                                                      const base::OrderId& requested);
+                                                      const ids::OrderId& requested);
 
 // Returns the shopper as the viewer of `order_id`. For an order link, blocks and fails like
 // require_link_access().
 std::optional<Viewer> viewer_of_order(http::Exchange& exchange, const RouteContext& context,
-                                      const Shopper& shopper, const base::OrderId& order_id);
+                                      const Shopper& shopper, const ids::OrderId& order_id);
 
 }  // namespace bookstore::orchestrator

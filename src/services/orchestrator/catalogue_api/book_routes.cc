@@ -66,7 +66,7 @@ void add_book_routes(http::Router& router, const RouteContext& context) {
     }
     auto& request = std::get<catalogue::BrowseRequest>(read);
     if (!request.query.empty()) return search_books(context, exchange, std::move(request));
-    if (!request.cursor.empty() && !base::valid_book_id(request.cursor)) {
+    if (!request.cursor.empty() && !ids::valid_book_id(request.cursor)) {
       return respond_invalid_cursor(*exchange);
     }
     run_on_catalogue_thread(context, exchange, [&context, exchange, request = std::move(request)] {
@@ -74,7 +74,7 @@ void add_book_routes(http::Router& router, const RouteContext& context) {
     });
   });
   router.add("GET", "/v1/books/{id}", [&context](const ExchangePtr& exchange) {
-    if (!base::valid_book_id(exchange->request().path_param("id"))) {
+    if (!ids::valid_book_id(exchange->request().path_param("id"))) {
       return respond_error(*exchange, "no_such_book");
     }
     run_on_catalogue_thread(context, exchange,

@@ -9,17 +9,15 @@
 namespace bookstore::orchestrator {
 namespace {
 
-namespace verification = transaction_verification;
-
 // Returns the rule's pattern with the same optional prefixes as checkout validation, such as the
 // country code.
-std::string code_pattern(const verification::AddressRule& rule) {
+std::string code_pattern(const validation::AddressRule& rule) {
   std::string prefixes = std::string(rule.country) + "|CP";
   if (!rule.vehicle_code.empty()) prefixes += "|" + std::string(rule.vehicle_code);
   return "^(?:" + prefixes + ")?(?:" + std::string(rule.postal_pattern) + ")$";
 }
 
-json::Object country_json(const verification::AddressRule& rule) {
+json::Object country_json(const validation::AddressRule& rule) {
   json::Array required;
   const auto need = [&](char field, std::string_view name) {
     if (rule.requires_field(field)) required.emplace_back(name);
@@ -40,7 +38,7 @@ json::Object country_json(const verification::AddressRule& rule) {
 
 json::Array countries_json() {
   json::Array countries;
-  for (const verification::AddressRule& rule : verification::address_rules())
+  for (const validation::AddressRule& rule : validation::address_rules())
     countries.push_back(country_json(rule));
   return countries;
 }

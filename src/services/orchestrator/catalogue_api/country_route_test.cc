@@ -32,18 +32,17 @@ TEST(Countries, ListsRequiredAddressFields) {
 // A form that uses the patterns must accept each example and agree with checkout validation.
 TEST(Countries, PatternsAgreeWithCheckoutValidation) {
   int with_codes = 0;
-  for (const auto& rule : transaction_verification::address_rules()) {
+  for (const auto& rule : validation::address_rules()) {
     const json::Object entry = country(rule.country);
     if (!entry.contains("postal_code")) continue;
     ++with_codes;
     const std::regex pattern(std::string(entry.at("postal_code").at("pattern").as_string()));
-    const transaction_verification::NormalisedCode example(rule.postal_example);
+    const validation::NormalisedCode example(rule.postal_example);
     EXPECT_TRUE(std::regex_match(std::string(example.text()), pattern)) << rule.country;
     for (const std::string& typed :
          {std::string("12345"), std::string("1"), std::string("SW1Y4JH"), std::string("ABCDEFGH"),
           std::string(rule.country) + std::string(example.text())}) {
-      EXPECT_EQ(std::regex_match(typed, pattern),
-                transaction_verification::is_postal_code_of(rule, typed))
+      EXPECT_EQ(std::regex_match(typed, pattern), validation::is_postal_code_of(rule, typed))
           << rule.country << " " << typed;
     }
   }

@@ -1,7 +1,7 @@
 #include "orchestrator/catalogue_api/recommendation_routes.h"
 
-#include "ids/ids.h"
 #include "contracts/methods.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "orchestrator/auth/customer_auth.h"
 #include "orchestrator/catalogue_api/book_json.h"
@@ -64,7 +64,7 @@ void call_suggestions(const M& method, const typename M::Request& request,
 
 void similar_books(const RouteContext& context, const ExchangePtr& exchange) {
   const std::string& book_id = exchange->request().path_param("id");
-  if (!base::valid_book_id(book_id)) return respond_error(*exchange, "no_such_book");
+  if (!ids::valid_book_id(book_id)) return respond_error(*exchange, "no_such_book");
   auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kOptional);
   if (!customer_id) return;
   const auto limit = read_limit(*exchange, kSimilarDefault);

@@ -113,7 +113,7 @@ TEST_F(RecommendationRoutesTest, RecommendationsRequireToken) {
 
 TEST_F(RecommendationRoutesTest, InvalidTokenReturns401) {
   const std::string good = bearer();
-  clock_.advance(crypto::kCustomerTokenLifetimeMs);
+  clock_.advance(keys::kCustomerTokenLifetimeMs);
   for (const std::string& bad : {std::string("Bearer x"), std::string("Bearer "), good}) {
     for (const char* path : {kSimilar, kRecommended}) {
       const http::Response response = get(path, bad);

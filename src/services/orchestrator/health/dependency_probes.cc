@@ -131,7 +131,7 @@ base::HealthIssue breaker_issue(const rpc::BreakerReport& breaker) {
   if (breaker.snapshot.state == State::kForcedOpen) {
     const std::string release = absl::StrCat(
         "run './bookstore breakers release ", breaker.peer, "/",
-        base::absl_view(resilience::to_text(breaker.traffic_class)), "' to release it");
+        base::absl_view(failure_policy::to_text(breaker.traffic_class)), "' to release it");
     return {kForcedOpen,
             absl::StrCat("calls are rejected because an operator has forced the breaker open; ",
                          breaker.by_operator
@@ -147,23 +147,23 @@ base::HealthIssue breaker_issue(const rpc::BreakerReport& breaker) {
 base::HealthIssue breaker_issue(const rpc::Client& service) {
   base::HealthIssue issue;
   for (const rpc::BreakerReport& breaker : service.breakers()) {
-    if (breaker.traffic_class != resilience::TrafficClass::kCheckout) continue;
+    if (breaker.traffic_class != failure_policy::TrafficClass::kCheckout) continue;
     issue = breaker_issue(breaker);
     if (issue.empty()) break;  // One usable peer is enough.
   }
   return issue;
 }
 
-std::vector<std::string> forced_open_breakers(const resilience::ActivePolicy& policies) {
+std::vector<std::string> forced_open_breakers(const failure_policy::ActivePolicy& policies) {
   std::vector<std::string> names;
   for (const auto policy = policies.current(); const auto& [target, call] : policy->calls) {
-    if (policies.for_target(target).breaker.mode == resilience::ActivePolicy::Mode::kForcedOpen)
-      names.push_back(target.first + "/" + std::string(resilience::to_text(target.second)));
+    if (policies.for_target(target).breaker.mode == failure_policy::ActivePolicy::Mode::kForcedOpen)
+      names.push_back(target.first + "/" + std::string(failure_policy::to_text(target.second)));
   }
   return names;
 }
 
-base::HealthIssue forced_open_warning(const resilience::ActivePolicy& policies) {
+base::HealthIssue forced_open_warning(const failure_policy::ActivePolicy& policies) {
   const std::vector<std::string> names = forced_open_breakers(policies);
   if (names.empty()) return {};
   return {kForcedOpen,
@@ -225,7 +225,7 @@ base::HealthIssue executor_issue(executor_client::Client& executor, LeaderHistor
   if (!leader->status->not_ready_reason().empty()) return leader->status->not_ready_reason();
   for (const rpc::BreakerReport& breaker : executor.breakers()) {
     const bool of_leader = breaker.address == leader->address;
-    if (of_leader && breaker.traffic_class == resilience::TrafficClass::kCheckout)
+    if (of_leader && breaker.traffic_class == failure_policy::TrafficClass::kCheckout)
       return breaker_issue(breaker);
   }
   return {};

@@ -74,10 +74,10 @@ base::HealthIssue breaker_issue(const rpc::Client& service);
 
 // Returns the circuit breakers that the failure policy file or an operator's override has forced
 // open, as "service/traffic class", such as "inventory/execution".
-std::vector<std::string> forced_open_breakers(const resilience::ActivePolicy& policies);
+std::vector<std::string> forced_open_breakers(const failure_policy::ActivePolicy& policies);
 // Returns a warning that lists those breakers so that none is forgotten, or no issue if there are
 // none.
-base::HealthIssue forced_open_warning(const resilience::ActivePolicy& policies);
+base::HealthIssue forced_open_warning(const failure_policy::ActivePolicy& policies);
 
 // Returns why the executor cluster cannot accept an order now: checkout is closed, there are two
 // leaders, no leader has been reachable for 3 s, the leader is not ready, or its breaker is open.

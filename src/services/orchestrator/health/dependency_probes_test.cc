@@ -13,7 +13,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-using resilience::FailurePolicy;
+using failure_policy::FailurePolicy;
 using ::testing::HasSubstr;
 
 // Waits up to ten seconds for `reached` to return true.
@@ -92,10 +92,10 @@ TEST(DependencyProbes, ChecksFollowAddressesOfDnsName) {
 
 // The services are healthy, but every order would be rejected, so /readyz must report not ready.
 TEST(DependencyProbes, ForcedOpenBreakerMakesProcessNotReady) {
-  using resilience::TrafficClass;
+  using failure_policy::TrafficClass;
   const base::SystemClock clock;
   Platform platform(kNoDatabase, clock);
-  resilience::ActivePolicy& policies = resilience::ActivePolicy::of_process();
+  failure_policy::ActivePolicy& policies = failure_policy::ActivePolicy::of_process();
   const Options options = Platform::options(platform.services, kNoDatabase, "", platform.settings);
   const DependencyProbes dependencies(options.dependencies(platform.backends.context),
                                       platform.readiness, clock);
@@ -105,7 +105,7 @@ TEST(DependencyProbes, ForcedOpenBreakerMakesProcessNotReady) {
        {std::pair{FailurePolicy::Target{"executor", TrafficClass::kCheckout}, "executor"},
         {FailurePolicy::Target{"executor", TrafficClass::kBackground}, "executor"},
         {FailurePolicy::Target{"payment", TrafficClass::kCheckout}, "payment"}}) {
-    policies.set_override(target, resilience::ActivePolicy::Mode::kForcedOpen);
+    policies.set_override(target, failure_policy::ActivePolicy::Mode::kForcedOpen);
     EXPECT_TRUE(eventually(clock, [&] { return !ready(); })) << target.first;
     for (const auto& each : platform.readiness.report().checks)
       EXPECT_EQ(each.issue.code, each.name == check ? kForcedOpen : "")
@@ -116,11 +116,11 @@ TEST(DependencyProbes, ForcedOpenBreakerMakesProcessNotReady) {
 }
 
 TEST(DependencyProbes, WarningListsBreakersForcedOpenByFileOrOverride) {
-  using resilience::TrafficClass;
-  constexpr auto kOff = resilience::ActivePolicy::Mode::kForcedOpen;
+  using failure_policy::TrafficClass;
+  constexpr auto kOff = failure_policy::ActivePolicy::Mode::kForcedOpen;
   FailurePolicy file;
   file.calls[{"executor", TrafficClass::kBackground}] = {};
-  resilience::ActivePolicy policies(file);
+  failure_policy::ActivePolicy policies(file);
   EXPECT_EQ(forced_open_warning(policies).reason, "");
   file.calls[{"inventory", TrafficClass::kExecution}].breaker.mode = kOff;
   policies.use(file);
@@ -189,12 +189,12 @@ TEST(DependencyProbes, FraudIsRequiredIfPolicyRejectsOrdersWithoutIt) {
   auto services = Options().dependencies(platform.backends.context);
   std::ranges::find(services, "fraud", &DependencyProbes::Service::name)->peers =
       fixed({{"fraud", "127.0.0.1:1"}});
-  resilience::ActivePolicy& policies = *platform.backends.context.policies;
+  failure_policy::ActivePolicy& policies = *platform.backends.context.policies;
   const auto before = policies.current();
   process::Readiness readiness;
   const DependencyProbes dependencies(services, readiness, clock);
   EXPECT_TRUE(eventually(clock, [&] { return readiness.report().ready; }));
-  policies.use({.fraud_fallback = resilience::FraudFallback::kRefuse});
+  policies.use({.fraud_fallback = failure_policy::FraudFallback::kRefuse});
   EXPECT_FALSE(readiness.report().ready);
   for (const auto& each : readiness.report().checks)
     EXPECT_EQ(each.issue.reason.ends_with("(`fallback`)"), each.name == "fraud")

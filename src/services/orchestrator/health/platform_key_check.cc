@@ -13,9 +13,9 @@ constexpr postgres::Statement kCheck{"SELECT orders.remember_key_check($1) AS va
 
 }  // namespace
 
-absl::Status check_platform_key(postgres::Pool& pool, const crypto::PlatformKey& platform_key) {
+absl::Status check_platform_key(postgres::Pool& pool, const keys::PlatformKey& platform_key) {
   const auto deadline = base::Deadline::after(pool.clock(), kCheckTimeoutMs);
-  const std::string ours = crypto::key_check_value(platform_key);
+  const std::string ours = keys::key_check_value(platform_key);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto stored,
                              postgres::one<std::string>(pool.query(kCheck, {ours}, deadline)));
   if (crypto::equal_constant_time(stored, ours)) return absl::OkStatus();

@@ -11,6 +11,6 @@ namespace bookstore::orchestrator {
 // FailedPrecondition on a mismatch, because stored values that were derived from the original key,
 // such as hashed idempotency keys, would no longer match. Returns the database error if the query
 // does not succeed within ten seconds.
-absl::Status check_platform_key(postgres::Pool& pool, const crypto::PlatformKey& platform_key);
+absl::Status check_platform_key(postgres::Pool& pool, const keys::PlatformKey& platform_key);
 
 }  // namespace bookstore::orchestrator

@@ -5,11 +5,11 @@
 #include <mutex>
 #include <vector>
 
-#include "ids/ids.h"
 #include "base/ip_address.h"
 #include "base/random.h"
 #include "crypto/hash.h"
 #include "http/forwarding_exchange.h"
+#include "ids/ids.h"
 #include "orchestrator/auth/admin_auth.h"
 #include "orchestrator/auth/bearer.h"
 #include "orchestrator/auth/customer_auth.h"
@@ -170,7 +170,7 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
   }
 
   void run_stream(const RoutePtr& route, Client client, ExchangePtr exchange) {
-    const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+    const auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
     if (!order_id) return route->handler(std::move(exchange));  // Responds with 404.
     // Each customer has a separate limit per order, so that others cannot use up the buyer's.
     const auto token = bearer_token(exchange->request().header("Authorization"));

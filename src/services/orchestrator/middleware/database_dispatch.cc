@@ -17,11 +17,11 @@ namespace {
 constexpr size_t kBrowseThreadsInOverload = 2;
 
 // Order reads count as checkout traffic, because a purchase is waiting for them.
-resilience::TrafficClass traffic_class_of(std::string_view path) {
-  if (path.starts_with("/admin")) return resilience::TrafficClass::kBackground;
+failure_policy::TrafficClass traffic_class_of(std::string_view path) {
+  if (path.starts_with("/admin")) return failure_policy::TrafficClass::kBackground;
   if (path.starts_with("/v1/orders") || path.starts_with("/v1/checkout"))
-    return resilience::TrafficClass::kCheckout;
-  return resilience::TrafficClass::kBrowse;
+    return failure_policy::TrafficClass::kCheckout;
+  return failure_policy::TrafficClass::kBrowse;
 }
 
 // Returns `task` such that its log lines have the request's trace id.
@@ -37,9 +37,9 @@ std::function<void()> in_trace_of(const http::Exchange& exchange, std::function<
 bool run_on_database_thread(const RouteContext& context,
                             const std::shared_ptr<http::Exchange>& exchange,
                             std::function<void()> task) {
-  if (resilience::submit_within(context.database_limit, context.database,
-                                traffic_class_of(exchange->request().path), context.clock,
-                                in_trace_of(*exchange, std::move(task))))
+  if (failure_policy::submit_within(context.database_limit, context.database,
+                                    traffic_class_of(exchange->request().path), context.clock,
+                                    in_trace_of(*exchange, std::move(task))))
     return true;
   respond_error(*exchange, "overloaded");
   return false;
@@ -50,9 +50,9 @@ bool run_on_catalogue_thread(const RouteContext& context,
                              std::function<void()> task) {
   const bool yields =
       context.runner.overloaded() && context.catalogue_threads.busy() >= kBrowseThreadsInOverload;
-  if (!yields && resilience::submit_within(context.catalogue_limit, context.catalogue_threads,
-                                           resilience::TrafficClass::kBrowse, context.clock,
-                                           in_trace_of(*exchange, std::move(task))))
+  if (!yields && failure_policy::submit_within(context.catalogue_limit, context.catalogue_threads,
+                                               failure_policy::TrafficClass::kBrowse, context.clock,
+                                               in_trace_of(*exchange, std::move(task))))
     return true;
   respond_error(*exchange, "overloaded");
   return false;

@@ -65,7 +65,7 @@ TEST_F(CheckoutRouteTest, PurchaseSucceedsWhileBrowsingUsesAllOfItsCapacity) {
   while (connections.size() < backends.catalogue_threads.max_threads())
     connections.push_back(
         backends.catalogue_pool.acquire(TestDatabase::shared().deadline()).value());
-  while (backends.catalogue_limit.try_acquire(resilience::TrafficClass::kBrowse)) {
+  while (backends.catalogue_limit.try_acquire(failure_policy::TrafficClass::kBrowse)) {
   }
   ASSERT_EQ(code(get("/v1/books")), "overloaded");
   const http::Response quote =

@@ -97,7 +97,7 @@ bool counts_as_canceled(const orders::Order& order) {
 
 // Reads the order again and responds with it, so that the response reflects the cancellation.
 void respond_with_canceled_order(const RouteContext& context, const ExchangePtr& exchange,
-                                 const Viewer& viewer, const base::OrderId& order_id,
+                                 const Viewer& viewer, const ids::OrderId& order_id,
                                  base::Deadline deadline) {
   const auto order = context.orders.read(order_id, deadline);
   if (!order.ok()) return respond_database_error(*exchange, order.status());
@@ -109,7 +109,7 @@ void respond_with_canceled_order(const RouteContext& context, const ExchangePtr&
 }
 
 void cancel_in_review(const RouteContext& context, const ExchangePtr& exchange,
-                      const Viewer& viewer, const base::OrderId& order_id) {
+                      const Viewer& viewer, const ids::OrderId& order_id) {
   using checkout::ReviewResult;
   context.runner.review(
       {.order_id = order_id,
@@ -133,7 +133,7 @@ void cancel_in_review(const RouteContext& context, const ExchangePtr& exchange,
 }
 
 void cancel_at_executor(const RouteContext& context, const ExchangePtr& exchange,
-                        const Viewer& viewer, const base::OrderId& order_id,
+                        const Viewer& viewer, const ids::OrderId& order_id,
                         base::Deadline deadline) {
   const auto result = context.executor.cancel_order(
       order_id.value, {.deadline = deadline, .traceparent = exchange->request().traceparent});
@@ -156,7 +156,7 @@ void cancel_at_executor(const RouteContext& context, const ExchangePtr& exchange
 }
 
 void cancel_after_payment(const RouteContext& context, const ExchangePtr& exchange,
-                          const Viewer& viewer, const base::OrderId& order_id,
+                          const Viewer& viewer, const ids::OrderId& order_id,
                           base::Deadline deadline) {
   const auto outcome = fulfilment::cancel_by_buyer(context.pool, order_id, deadline);
   if (!outcome.ok()) return respond_database_error(*exchange, outcome.status());
@@ -164,7 +164,7 @@ void cancel_after_payment(const RouteContext& context, const ExchangePtr& exchan
   respond_with_canceled_order(context, exchange, viewer, order_id, deadline);
 }
 
-void cancel(const RouteContext& context, const ExchangePtr& exchange, const base::OrderId& order_id,
+void cancel(const RouteContext& context, const ExchangePtr& exchange, const ids::OrderId& order_id,
             const Shopper& shopper) {
   const auto viewer = viewer_of_order(*exchange, context, shopper, order_id);
   if (!viewer) return;
@@ -218,7 +218,7 @@ void add_customer_routes(http::Router& router, const RouteContext& context) {
   router.add("POST", "/v1/orders/{id}/cancel", [&context](const ExchangePtr& exchange) {
     const auto shopper = authenticate_shopper(*exchange, context, TokenPolicy::kRequired);
     if (!shopper) return;
-    const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+    const auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
     if (!order_id) return respond_error(*exchange, "no_such_order");
     run_on_database_thread(context, exchange, [&context, exchange, order_id, shopper] {
       cancel(context, exchange, *order_id, *shopper);

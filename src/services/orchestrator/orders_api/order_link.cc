@@ -19,7 +19,7 @@ absl::Status queue_link_if_allowed(const RouteContext& context, const std::strin
   const auto deadline = context.deadline_after(RouteContext::kPurchaseTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto recipient,
-      orders::find_link_recipient(context.pool, email, crypto::kOrderLinkLifetimeMs, deadline));
+      orders::find_link_recipient(context.pool, email, keys::kOrderLinkLifetimeMs, deadline));
   if (!recipient || recipient->recent_links >= kLinksPerAddressMax) return absl::OkStatus();
   return outbox::queue_order_link(context.pool, recipient->newest_order, deadline);
 }

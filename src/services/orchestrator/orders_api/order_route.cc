@@ -8,13 +8,13 @@
 namespace bookstore::orchestrator {
 namespace {
 
-using Subscribe = void (SubscriptionRegistry::*)(std::shared_ptr<http::Exchange>, base::OrderId,
+using Subscribe = void (SubscriptionRegistry::*)(std::shared_ptr<http::Exchange>, ids::OrderId,
                                                  Viewer);
 
 http::Handler subscription_handler(const RouteContext& context, SubscriptionRegistry& subscriptions,
                                    Subscribe subscribe) {
   return [&context, &subscriptions, subscribe](const std::shared_ptr<http::Exchange>& exchange) {
-    const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+    const auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
     if (!order_id) return respond_error(*exchange, "no_such_order");
     const auto shopper = authenticate_shopper(*exchange, context, TokenPolicy::kOptional);
     if (!shopper) return;

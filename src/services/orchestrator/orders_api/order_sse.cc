@@ -16,7 +16,7 @@ constexpr char kRetryField[] = "retry: 2000\n\n";
 }  // namespace
 
 OrderEventStream::OrderEventStream(const Source& source, Owner& owner,
-                                   std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
+                                   std::shared_ptr<http::Exchange> exchange, ids::OrderId order_id,
                                    Viewer viewer)
     : OrderSubscription(source, owner, std::move(exchange), std::move(order_id), kNever),
       viewer_(std::move(viewer)),

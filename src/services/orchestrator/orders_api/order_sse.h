@@ -14,7 +14,7 @@ namespace bookstore::orchestrator {
 class OrderEventStream final : public OrderSubscription {
  public:
   OrderEventStream(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
-                   base::OrderId order_id, Viewer viewer);
+                   ids::OrderId order_id, Viewer viewer);
 
  private:
   bool on_order(const orders::Order& order, bool last) override;

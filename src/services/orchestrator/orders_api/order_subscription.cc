@@ -13,7 +13,7 @@ constexpr base::DurationMs kOrderReadTimeoutMs = 5'000;
 
 OrderSubscription::OrderSubscription(const Source& source, Owner& owner,
                                      std::shared_ptr<http::Exchange> exchange,
-                                     base::OrderId order_id, base::SteadyMs due_ms)
+                                     ids::OrderId order_id, base::SteadyMs due_ms)
     : exchange_(std::move(exchange)),
       source_(source),
       owner_(owner),
@@ -43,9 +43,9 @@ void OrderSubscription::refresh() {
     if (reading_) return;
     reading_ = true;
   }
-  if (!resilience::submit_within(source_.limit, source_.database,
-                                 resilience::TrafficClass::kCheckout, source_.clock,
-                                 [self = shared_from_this()] { self->read(); })) {
+  if (!failure_policy::submit_within(source_.limit, source_.database,
+                                     failure_policy::TrafficClass::kCheckout, source_.clock,
+                                     [self = shared_from_this()] { self->read(); })) {
     fail("overloaded");
   }
 }

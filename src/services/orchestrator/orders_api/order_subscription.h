@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "base/concurrency/worker_pool.h"
+#include "failure_policy/adaptive_limit.h"
 #include "http/router.h"
 #include "orders/store.h"
-#include "resilience/adaptive_limit.h"
 
 namespace bookstore::orchestrator {
 
@@ -23,7 +23,7 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
   // Dependencies for reading orders. Reads run on the `database` threads, within `limit`.
   struct Source {
     orders::Store& orders;
-    resilience::AdaptiveLimit& limit;
+    failure_policy::AdaptiveLimit& limit;
     base::WorkerPool& database;
     const base::Clock& clock;
   };
@@ -44,7 +44,7 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
   OrderSubscription(const OrderSubscription&) = delete;
   OrderSubscription& operator=(const OrderSubscription&) = delete;
 
-  const base::OrderId& order_id() const { return order_id_; }
+  const ids::OrderId& order_id() const { return order_id_; }
   base::SteadyMs due_ms() const { return due_ms_; }
 
   // Starts the first read. If `may_wait` is false, that read is also the last.
@@ -58,7 +58,7 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
   // `owner` and the objects in `source` must outlive this object. `due_ms` is the deadline, or
   // kNever.
   OrderSubscription(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
-                    base::OrderId order_id, base::SteadyMs due_ms);
+                    ids::OrderId order_id, base::SteadyMs due_ms);
 
   // Handles the result of a read, on a database thread; `last` is true for the final read. Both
   // callbacks return true if the subscription is finished, and are called by one thread at a time,
@@ -77,7 +77,7 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
 
   const Source source_;
   Owner& owner_;
-  const base::OrderId order_id_;
+  const ids::OrderId order_id_;
   const base::SteadyMs due_ms_;
   std::mutex mutex_;  // Guards the members below.
   bool reading_ = false;

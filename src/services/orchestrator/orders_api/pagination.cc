@@ -13,7 +13,7 @@ constexpr int64_t kOrdersMax = 100;
 void parse_pagination(const http::Request& request, std::string& after, size_t& limit,
                       std::vector<http::ProblemError>& errors) {
   if (const auto cursor = request.query_value("cursor")) {
-    const auto id = base::parse_order_id(*cursor);
+    const auto id = ids::parse_order_id(*cursor);
     if (!id)
       errors.push_back(
           {"query:cursor", "invalid", "Must be the next_cursor value of a previous page."});

@@ -73,7 +73,7 @@ http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
 void with_paid_order(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
                      const Shopper& shopper,
                      std::function<void(const fulfilment::Record&)> handler) {
-  const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+  const auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
   if (!order_id) return respond_error(*exchange, "no_such_order");
   run_on_database_thread(context, exchange, [&context, exchange, shopper, order_id, handler] {
     const auto viewer = viewer_of_order(*exchange, context, shopper, *order_id);

@@ -62,7 +62,7 @@ void respond_with_payment(http::Exchange& exchange, const json::Object& body) {
 
 // Blocks on the database.
 void finish_payment_check(const RouteContext& context, http::Exchange& exchange,
-                          const base::OrderId& order_id,
+                          const ids::OrderId& order_id,
                           const absl::StatusOr<PaymentCheckResult>& result) {
   if (absl::IsResourceExhausted(result.status())) return respond_error(exchange, "overloaded");
   if (!result.ok()) return respond_database_error(exchange, result.status());
@@ -103,7 +103,7 @@ void add_payment_route(http::Router& router, const RouteContext& context) {
                const auto customer_id =
                    authenticate_customer(*exchange, context, TokenPolicy::kRequired);
                if (!customer_id) return;
-               const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+               const auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
                if (!order_id) return respond_error(*exchange, "no_such_order");
                const auto challenge = read_sandbox_challenge(context, *exchange);
                if (!challenge) return;

@@ -28,7 +28,7 @@ class LongPoll final : public OrderSubscription {
  public:
   // A `wait_ms` of 0 means that the client did not request a long poll.
   LongPoll(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
-           base::OrderId order_id, Viewer viewer, base::DurationMs wait_ms)
+           ids::OrderId order_id, Viewer viewer, base::DurationMs wait_ms)
       : OrderSubscription(source, owner, std::move(exchange), std::move(order_id),
                           source.clock.steady_ms() + (wait_ms > 0 ? wait_ms : kSubmittingWaitMs)),
         viewer_(std::move(viewer)),
@@ -81,14 +81,14 @@ SubscriptionRegistry::~SubscriptionRegistry() {
   changed_.wait(lock, [this] { return subscriptions_.empty(); });
 }
 
-void SubscriptionRegistry::poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
+void SubscriptionRegistry::poll(std::shared_ptr<http::Exchange> exchange, ids::OrderId order_id,
                                 Viewer viewer) {
   const auto wait_ms = preferred_wait_ms(exchange->request().headers).value_or(0);
   begin(std::make_shared<LongPoll>(source_, owner(), std::move(exchange), std::move(order_id),
                                    std::move(viewer), wait_ms));
 }
 
-void SubscriptionRegistry::stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
+void SubscriptionRegistry::stream(std::shared_ptr<http::Exchange> exchange, ids::OrderId order_id,
                                   Viewer viewer) {
   begin(std::make_shared<OrderEventStream>(source_, owner(), std::move(exchange),
                                            std::move(order_id), std::move(viewer)));

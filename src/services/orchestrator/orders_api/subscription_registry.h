@@ -32,9 +32,9 @@ class SubscriptionRegistry final : private OrderSubscription::Owner {
   // order is terminal or needs an operator (states in_review and needs_attention); with
   // If-None-Match as well, until it has changed or is terminal. Otherwise responds immediately, but
   // waits up to one second for an order that is being submitted to the executor.
-  void poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id, Viewer viewer = {});
+  void poll(std::shared_ptr<http::Exchange> exchange, ids::OrderId order_id, Viewer viewer = {});
   // Serves GET /v1/orders/{id}/events as Server-Sent Events (order_sse.h).
-  void stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id, Viewer viewer = {});
+  void stream(std::shared_ptr<http::Exchange> exchange, ids::OrderId order_id, Viewer viewer = {});
   // Ends all subscriptions with the current order and disables waiting. Called when the process
   // drains.
   void stop();

@@ -139,8 +139,8 @@ TEST_F(SubscriptionTest, DatabaseOutageReturns503AndLongPollResumes) {
 }
 
 TEST_F(SubscriptionTest, OrderReadsBeyondDatabaseLimitAreShed) {
-  constexpr auto kClass = resilience::TrafficClass::kCheckout;
-  resilience::AdaptiveLimit& limit = platform_->backends.database_limit;
+  constexpr auto kClass = failure_policy::TrafficClass::kCheckout;
+  failure_policy::AdaptiveLimit& limit = platform_->backends.database_limit;
   int taken = 0;
   for (const std::string suffix : {"", "/events", "/timeline"}) {
     http::Headers headers;

@@ -2,9 +2,9 @@
 
 #include <memory>
 
-#include "ids/ids.h"
 #include "base/status.h"
 #include "causality/shiviz.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
@@ -15,8 +15,8 @@ namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 
-http::Response timeline_response(const base::OrderId& order_id,
-                                 const orders::StoredTimeline& stored, bool shiviz) {
+http::Response timeline_response(const ids::OrderId& order_id, const orders::StoredTimeline& stored,
+                                 bool shiviz) {
   if (!shiviz) return http::json_response(200, timeline_json(order_id, stored));
   http::Response response =
       http::text_response(200, causality::shiviz_header() +
@@ -27,7 +27,7 @@ http::Response timeline_response(const base::OrderId& order_id,
 }
 
 void respond_with_timeline(const RouteContext& context, const ExchangePtr& exchange,
-                           const base::OrderId& order_id, bool shiviz) {
+                           const ids::OrderId& order_id, bool shiviz) {
   const auto stored = orders::read_timeline(
       context.pool, order_id, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
   if (absl::IsNotFound(stored.status())) return respond_error(*exchange, "no_such_order");
@@ -41,7 +41,7 @@ void respond_with_timeline(const RouteContext& context, const ExchangePtr& excha
 
 }  // namespace
 
-json::Object timeline_json(const base::OrderId& order_id, const orders::StoredTimeline& stored) {
+json::Object timeline_json(const ids::OrderId& order_id, const orders::StoredTimeline& stored) {
   json::Array events;
   for (const causality::Event& event : stored.timeline.events) {
     json::Object clock;
@@ -64,7 +64,7 @@ json::Object timeline_json(const base::OrderId& order_id, const orders::StoredTi
 
 void add_timeline_routes(AdminRouter& router, const RouteContext& context) {
   const http::Handler handler = [&context](const ExchangePtr& exchange) {
-    auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+    auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
     if (!order_id) return respond_error(*exchange, "no_such_order");
     const std::string format = exchange->request().query_value("format").value_or("json");
     if (format != "json" && format != "shiviz") {

@@ -14,6 +14,6 @@ namespace bookstore::orchestrator {
 void add_timeline_routes(AdminRouter& router, const RouteContext& context);
 
 // Returns the JSON form of a timeline (schema Timeline in openapi.json).
-json::Object timeline_json(const base::OrderId& order_id, const orders::StoredTimeline& stored);
+json::Object timeline_json(const ids::OrderId& order_id, const orders::StoredTimeline& stored);
 
 }  // namespace bookstore::orchestrator

@@ -46,11 +46,11 @@ TEST_F(TimelineRoute, ShivizLogIsValid) {
 }
 
 TEST_F(TimelineRoute, RequestAboveDatabaseLimitReturnsOverloaded) {
-  resilience::AdaptiveLimit& limit = platform_->backends.context.database_limit;
+  failure_policy::AdaptiveLimit& limit = platform_->backends.context.database_limit;
   int admitted = 0;
-  while (limit.try_acquire(resilience::TrafficClass::kCheckout)) ++admitted;
+  while (limit.try_acquire(failure_policy::TrafficClass::kCheckout)) ++admitted;
   EXPECT_EQ(code(timeline(kOrder)), "overloaded");
-  while (admitted-- > 0) limit.abandon(resilience::TrafficClass::kCheckout);
+  while (admitted-- > 0) limit.abandon(failure_policy::TrafficClass::kCheckout);
   EXPECT_EQ(code(timeline(kOrder)), "no_such_order");
 }
 

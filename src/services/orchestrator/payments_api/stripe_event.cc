@@ -58,7 +58,7 @@ StripeEvent read_stripe_event(std::string_view body, bool live) {
   };
   if (find("/livemode") != json::Value(live)) return {};
   if (text("/data/object/object") == "payment_intent")
-    return {.order_id = base::parse_order_id(text("/data/object/metadata/order_id"))};
+    return {.order_id = ids::parse_order_id(text("/data/object/metadata/order_id"))};
   const std::string type = text("/type");
   const std::string intent_id = text("/data/object/payment_intent");
   const bool concerns_refunds = type.starts_with("refund.") || type.starts_with("charge.refund") ||

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "base/clock.h"
-#include "ids/ids.h"
 #include "crypto/secret.h"
+#include "ids/ids.h"
 
 // Verifies and reads the events that Stripe sends to a webhook (https://docs.stripe.com/webhooks).
 // No I/O.
@@ -27,8 +27,8 @@ StripeSignature check_stripe_signature(std::string_view header, std::string_view
 
 // What an event is about. At most one member is set.
 struct StripeEvent {
-  std::optional<base::OrderId> order_id = {};  // From the metadata of a PaymentIntent.
-  std::string refunded_intent_id = {};         // The PaymentIntent of a refund or a dispute.
+  std::optional<ids::OrderId> order_id = {};  // From the metadata of a PaymentIntent.
+  std::string refunded_intent_id = {};        // The PaymentIntent of a refund or a dispute.
 };
 
 // Returns an empty result for any other event, and for one whose `livemode` differs from `live`.

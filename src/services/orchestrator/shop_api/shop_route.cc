@@ -12,7 +12,7 @@ namespace {
 json::Object shop_json(const RouteContext& context) {
   const auto settings = context.settings.current();
   json::Array countries, pages;
-  for (const auto& rule : transaction_verification::address_rules())
+  for (const auto& rule : validation::address_rules())
     if (shop::zone_for(*settings, rule.country) != nullptr) countries.emplace_back(rule.country);
   for (const std::string& id : legal_page_ids(*settings))
     pages.push_back(

@@ -68,7 +68,7 @@ std::string offer_text(const PageSettings& settings, const catalogue::Book& book
                        std::optional<int64_t> available) {
   const bool used = book.condition != catalogue::Condition::kNew;
   return join_facts(
-      {base::format_money(book.price),
+      {money::format_money(book.price),
        used ? enum_message(settings, "condition", book.condition) : "",
        available ? settings.message(*available > 0 ? "static.in_stock" : "static.sold_out") : ""});
 }

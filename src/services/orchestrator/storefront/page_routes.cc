@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "ids/ids.h"
 #include "http/accept.h"
 #include "http/forwarding_exchange.h"
+#include "ids/ids.h"
 #include "orchestrator/catalogue_api/book_page.h"
 #include "orchestrator/payments_api/stripe_page_policy.h"
 #include "orchestrator/storefront/legal_page.h"
@@ -85,7 +85,7 @@ std::optional<catalogue::BrowseRequest> crawlable_list(const QueryParameters& pa
   if (requested == nullptr || allowed == nullptr || filter.size() > 1 ||
       !requested->query.empty() || requested->filters != allowed->filters)
     return std::nullopt;
-  if (!requested->cursor.empty() && !base::valid_book_id(requested->cursor)) return std::nullopt;
+  if (!requested->cursor.empty() && !ids::valid_book_id(requested->cursor)) return std::nullopt;
   catalogue::BrowseRequest list = *allowed;
   list.cursor = requested->cursor;
   list.limit = kBooksPerListPage;
@@ -133,7 +133,7 @@ void serve_page(const RouteContext& context, const std::shared_ptr<const WebPage
                 const std::string& pattern, const std::shared_ptr<http::Exchange>& exchange) {
   const http::Request& request = exchange->request();
   if (pattern == kBookPagePattern) {
-    if (!base::valid_book_id(request.path_param("id")))
+    if (!ids::valid_book_id(request.path_param("id")))
       return exchange->respond(PageResponder(context, *pages, request).not_found(pattern));
     run_on_catalogue_thread(context, exchange, [&context, pages, exchange] {
       respond_with_book_page(context, *pages, *exchange);

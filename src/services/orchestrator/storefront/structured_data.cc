@@ -35,7 +35,7 @@ json::Object schema_offer(const std::string& url, const catalogue::Book& book,
   // The price is a string, so that no reader rounds it.
   json::Object offer = {{"@type", "Offer"},
                         {"url", url},
-                        {"price", base::format_amount(book.price)},
+                        {"price", money::format_amount(book.price)},
                         {"priceCurrency", book.price.currency},
                         {"itemCondition", schema_term(is_new ? "NewCondition" : "UsedCondition")}};
   if (available) offer["availability"] = schema_term(*available > 0 ? "InStock" : "OutOfStock");

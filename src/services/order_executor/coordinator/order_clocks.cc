@@ -34,7 +34,7 @@ std::string OrderClocks::receive(const Order& order, std::string_view text,
   return finish_tick(events, lost_before);
 }
 
-void OrderClocks::add(const base::OrderId& id, const std::string& host, const std::string& events) {
+void OrderClocks::add(const ids::OrderId& id, const std::string& host, const std::string& events) {
   if (const auto tracked = orders_.find(id); tracked != orders_.end()) {
     tracked->second.participant_events[host] += events;
   } else {
@@ -59,7 +59,7 @@ std::string OrderClocks::finish_tick(History& history, uint64_t lost_before) {
   return history.clock().encode();
 }
 
-void OrderClocks::make_ready(const base::OrderId& id, Tracked& tracked) {
+void OrderClocks::make_ready(const ids::OrderId& id, Tracked& tracked) {
   if (tracked.history != nullptr) {
     tracked.clock = tracked.history->clock().encode();
     if (!tracked.history->empty()) ready_.push_back({id, host_, tracked.history->take()});
@@ -70,12 +70,12 @@ void OrderClocks::make_ready(const base::OrderId& id, Tracked& tracked) {
   tracked.participant_events.clear();
 }
 
-void OrderClocks::flush(const base::OrderId& id) {
+void OrderClocks::flush(const ids::OrderId& id) {
   if (const auto tracked = orders_.find(id); tracked != orders_.end())
     make_ready(id, tracked->second);
 }
 
-void OrderClocks::flush_at(const base::OrderId& id, base::SteadyMs due_ms) {
+void OrderClocks::flush_at(const ids::OrderId& id, base::SteadyMs due_ms) {
   scheduled_.emplace_back(due_ms, id);
 }
 
@@ -88,7 +88,7 @@ base::SteadyMs OrderClocks::flush_due(base::SteadyMs now_ms) {
   return INT64_MAX;
 }
 
-void OrderClocks::erase(const base::OrderId& id) {
+void OrderClocks::erase(const ids::OrderId& id) {
   flush(id);
   orders_.erase(id);
 }

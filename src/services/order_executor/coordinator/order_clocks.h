@@ -10,15 +10,15 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "ids/ids.h"
 #include "causality/history.h"
+#include "ids/ids.h"
 #include "order_executor/state_machine/order_state_machine.h"
 
 namespace bookstore::order_executor {
 
 // The events that one host recorded for one order, to be stored in the database.
 struct OrderHistory {
-  base::OrderId id;
+  ids::OrderId id;
   std::string host;
   std::string events;  // Encoded chunks; see src/lib/causality/history.h.
 };
@@ -44,17 +44,17 @@ class OrderClocks {
   // `incoming` is an empty clock; a malformed one is counted in lost().
   std::string receive(const Order& order, std::string_view text, const std::string& incoming);
   // Adds encoded events that the participant `host` reported.
-  void add(const base::OrderId& id, const std::string& host, const std::string& events);
+  void add(const ids::OrderId& id, const std::string& host, const std::string& events);
 
   // Makes the order's events available to take_ready() and keeps only its encoded clock. Called
   // when the order becomes idle.
-  void flush(const base::OrderId& id);
+  void flush(const ids::OrderId& id);
   // Schedules a flush. `due_ms` must not decrease between calls.
-  void flush_at(const base::OrderId& id, base::SteadyMs due_ms);
+  void flush_at(const ids::OrderId& id, base::SteadyMs due_ms);
   // Performs the scheduled flushes that are due. Returns the time of the next one, or INT64_MAX.
   base::SteadyMs flush_due(base::SteadyMs now_ms);
   // Flushes the order and drops its clock. Called when the order has finished.
-  void erase(const base::OrderId& id);
+  void erase(const ids::OrderId& id);
   void flush_all();
   // Removes and returns the flushed events.
   std::vector<OrderHistory> take_ready();
@@ -72,11 +72,11 @@ class OrderClocks {
   };
   causality::History& history(const Order& order);
   std::string finish_tick(causality::History& history, uint64_t lost_before);
-  void make_ready(const base::OrderId& id, Tracked& tracked);
+  void make_ready(const ids::OrderId& id, Tracked& tracked);
 
   const std::string host_;
-  std::unordered_map<base::OrderId, Tracked> orders_;
-  std::deque<std::pair<base::SteadyMs, base::OrderId>> scheduled_;  // By due time.
+  std::unordered_map<ids::OrderId, Tracked> orders_;
+  std::deque<std::pair<base::SteadyMs, ids::OrderId>> scheduled_;  // By due time.
   std::vector<OrderHistory> ready_;
   uint64_t lost_ = 0;
 };

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "money/money.h"
 #include "order_executor/coordinator/two_phase_commit.h"
 
 namespace bookstore::order_executor {
@@ -13,10 +14,10 @@ namespace bookstore::order_executor {
 // One order in a call to a participant. Inventory reads `lines`; payment reads `card_token` and
 // `amount`.
 struct OutgoingOrder {
-  base::OrderId id;
+  ids::OrderId id;
   std::vector<Line> lines;
   std::string card_token;
-  base::Money amount;
+  money::Money amount;
   // The order's encoded vector clock.
   std::string clock;
   std::string traceparent = {};

@@ -45,7 +45,7 @@ void fill(const OutgoingOrder& from, inventory::PrepareOrder& to) {
 }
 void fill(const OutgoingOrder&, inventory::FinishOrder&) {}
 template <class M>
-void fill_amount(const base::Money& amount, M& to) {
+void fill_amount(const money::Money& amount, M& to) {
   to.mutable_amount()->set_currency(amount.currency);
   to.mutable_amount()->set_minor(amount.minor);
 }
@@ -112,11 +112,11 @@ void call_with(rpc::Client& client, const M& method, const OutgoingCall& call,
 }
 
 rpc::Client::Config participant_config(std::string name, std::vector<std::string> addresses,
-                                       const resilience::ActivePolicy* policies) {
+                                       const failure_policy::ActivePolicy* policies) {
   return {.peer = std::move(name),
           .addresses = std::move(addresses),
           .policies = policies,
-          .main_traffic_class = resilience::TrafficClass::kExecution};
+          .main_traffic_class = failure_policy::TrafficClass::kExecution};
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ class RpcParticipants final : public Participants {
     std::vector<std::string> inventory;  // HOST:PORT
     std::vector<std::string> payment;
     // Source of the clients' deadlines and circuit breaker settings. Must outlive this object.
-    const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
+    const failure_policy::ActivePolicy* policies = &failure_policy::ActivePolicy::of_process();
     // While this returns false, every call fails with UNAVAILABLE. Used to hold calls back until
     // the breaker overrides (circuit breaker states forced by an operator) have been loaded.
     std::function<bool()> calls_allowed = [] { return true; };

@@ -60,7 +60,7 @@ CoordinatorActions TwoPhaseCommit::step(const OrderStateMachine& state_machine,
 void TwoPhaseCommit::sync_with(const OrderStateMachine& state_machine) {
   std::erase_if(executions_,
                 [&](const auto& item) { return !state_machine.executing().count(item.first); });
-  for (const base::OrderId& id : state_machine.executing()) {
+  for (const ids::OrderId& id : state_machine.executing()) {
     const Order& order = *state_machine.order(id);
     const auto [found, inserted] = executions_.try_emplace(id);
     Execution& execution = found->second;
@@ -207,7 +207,7 @@ void TwoPhaseCommit::on_results(const OrderStateMachine& state_machine, const Ba
   --state.in_flight[static_cast<size_t>(request.call)];
   state.failures = 0;
   state.resume_at_ms = 0;
-  for (const base::OrderId& id : request.ids) {
+  for (const ids::OrderId& id : request.ids) {
     const auto found = executions_.find(id);
     const Order* order = state_machine.order(id);
     if (found == executions_.end() || order == nullptr) continue;  // No longer executing.
@@ -231,7 +231,7 @@ void TwoPhaseCommit::on_unavailable(const BatchRequest& request, base::SteadyMs 
   CallState& state = call_state(request.participant);
   --state.in_flight[static_cast<size_t>(request.call)];
   state.resume_at_ms = now_ms + backoff_ms(state.failures++);
-  for (const base::OrderId& id : request.ids) {
+  for (const ids::OrderId& id : request.ids) {
     const auto found = executions_.find(id);
     if (found != executions_.end()) found->second.in_flight = false;
   }
@@ -351,7 +351,7 @@ base::DurationMs TwoPhaseCommit::backoff_ms(uint32_t tries) const {
   return base::Backoff{config_.retry_min_ms, config_.retry_max_ms}.delay_ms(tries);
 }
 
-std::optional<Progress> TwoPhaseCommit::progress(const base::OrderId& id,
+std::optional<Progress> TwoPhaseCommit::progress(const ids::OrderId& id,
                                                  base::SteadyMs now_ms) const {
   const auto found = executions_.find(id);
   if (found == executions_.end()) return std::nullopt;

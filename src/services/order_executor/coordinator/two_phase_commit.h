@@ -33,7 +33,7 @@ enum class ParticipantState : uint8_t {
 
 // A participant's result for one order. For Prepare, this is its vote.
 struct ParticipantResult {
-  base::OrderId id;
+  ids::OrderId id;
   ParticipantState state = ParticipantState::kPending;
   std::string reason;
 };
@@ -42,7 +42,7 @@ struct ParticipantResult {
 struct BatchRequest {
   Participant participant = Participant::kInventory;
   Call call = Call::kPrepare;
-  std::vector<base::OrderId> ids;
+  std::vector<ids::OrderId> ids;
   friend bool operator==(const BatchRequest&, const BatchRequest&) = default;
 };
 
@@ -109,7 +109,7 @@ class TwoPhaseCommit {
   // call at a time is sent.
   bool paused(Participant participant) const { return call_state(participant).failures > 0; }
   // Returns nullopt if the order is not executing.
-  std::optional<Progress> progress(const base::OrderId& id, base::SteadyMs now_ms) const;
+  std::optional<Progress> progress(const ids::OrderId& id, base::SteadyMs now_ms) const;
   // Returns true once a participant has reported a stale fence, which means that a newer leader
   // exists. From then on step() returns no actions.
   bool fenced_off() const { return fenced_off_; }
@@ -173,12 +173,11 @@ class TwoPhaseCommit {
   }
 
   const Config config_;
-  std::map<base::OrderId, Execution>
-      executions_;  // Exactly the executing orders after sync_with().
+  std::map<ids::OrderId, Execution> executions_;  // Exactly the executing orders after sync_with().
   std::array<CallState, 2> call_states_;
-  std::vector<Command> proposals_;                   // Returned by the next step().
-  std::map<base::OrderId, base::WallMs> to_retire_;  // Maps to RetiredOrder::accept_before_ms.
-  bool begin_proposed_ = false;                      // At most one Begin is in flight.
+  std::vector<Command> proposals_;                  // Returned by the next step().
+  std::map<ids::OrderId, base::WallMs> to_retire_;  // Maps to RetiredOrder::accept_before_ms.
+  bool begin_proposed_ = false;                     // At most one Begin is in flight.
   bool fenced_off_ = false;
 };
 

@@ -17,7 +17,7 @@ bool row_covers(const cluster_record::OrderRow& row, const LogSummary::Progress&
   return was_submitted && (row.known_to_inventory || !logged.decided_commit);
 }
 
-std::string count_with_example(const std::set<base::OrderId>& ids) {
+std::string count_with_example(const std::set<ids::OrderId>& ids) {
   return absl::StrCat(ids.size(), ids.size() == 1 ? " order: " : " orders, such as ",
                       ids.begin()->value);
 }
@@ -36,7 +36,7 @@ LogSummary summarise(const OrderStateMachine& state_machine) {
 
 OrderComparison compare_orders(const LogSummary& log,
                                const std::vector<cluster_record::OrderRow>& rows) {
-  std::set<base::OrderId> database_lacks, log_lacks;
+  std::set<ids::OrderId> database_lacks, log_lacks;
   for (const auto& [id, progress] : log.orders) database_lacks.insert(database_lacks.end(), id);
   for (const cluster_record::OrderRow& row : rows) {
     const auto logged = log.orders.find(row.id);

@@ -21,7 +21,7 @@ struct LogSummary {
     bool decided_commit = false;
   };
   uint64_t applied_index = 0;
-  std::map<base::OrderId, Progress> orders;
+  std::map<ids::OrderId, Progress> orders;
 };
 
 LogSummary summarise(const OrderStateMachine& state_machine);

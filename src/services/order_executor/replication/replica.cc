@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "order_executor/clock/clock_checkpoint.h"
 
 namespace bookstore::order_executor {
@@ -21,8 +21,8 @@ constexpr base::DurationMs kHistoryDelayMs = 500;
 
 constexpr char kOrderRemoved[] = "the order has just finished and been removed from the executor";
 
-std::optional<base::DurableWrite> write_of(const Command& command) {
-  using base::DurableWrite;
+std::optional<crash::DurableWrite> write_of(const Command& command) {
+  using crash::DurableWrite;
   if (std::holds_alternative<Submit>(command)) return DurableWrite::kSubmitEntry;
   if (std::holds_alternative<Begin>(command)) return DurableWrite::kBeginEntry;
   if (std::holds_alternative<Decide>(command)) return DurableWrite::kDecideEntry;
@@ -233,7 +233,7 @@ void Replica::submit(Submit submit, bool disk_full, Done<Submitted> done, base::
 
 // Uses ReadIndex because another member may have applied more and already reported it. A client
 // must never see an older state afterwards.
-void Replica::respond_with_known_order(const base::OrderId& id, Done<Submitted> done,
+void Replica::respond_with_known_order(const ids::OrderId& id, Done<Submitted> done,
                                        base::SteadyMs now_ms) {
   read(
       [this, id, done = std::move(done)](const absl::Status& current) {
@@ -246,7 +246,7 @@ void Replica::respond_with_known_order(const base::OrderId& id, Done<Submitted> 
 }
 
 absl::StatusOr<Replica::Submitted> Replica::submit_result(const Committed& committed) {
-  const base::OrderId& id = std::get<Submit>(committed.entry.command).id;
+  const ids::OrderId& id = std::get<Submit>(committed.entry.command).id;
   // After a partition, the order's entire lifecycle may have been applied in one batch.
   const auto known = state_machine_.find(id);
   const bool in_state_machine = committed.applied.verdict == Verdict::kApplied ||
@@ -277,7 +277,7 @@ absl::StatusOr<Replica::Submitted> Replica::submit_result(const Committed& commi
                      absl::StrCat(static_cast<int>(committed.applied.verdict)));
 }
 
-void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminResult> done) {
+void Replica::administer(Planner plan, const ids::OrderId& id, Done<AdminResult> done) {
   if (!leading()) return done(AdminResult());
   Plan planned = plan(state_machine_, id);
   if (const auto* rejection = std::get_if<Rejection>(&planned)) return done(reject(id, *rejection));
@@ -302,7 +302,7 @@ void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminResult
        }});
 }
 
-Replica::AdminResult Replica::reject(const base::OrderId& id, const Rejection& rejection) const {
+Replica::AdminResult Replica::reject(const ids::OrderId& id, const Rejection& rejection) const {
   const auto known = state_machine_.find(id);
   if (!known) return {AdminResult::Outcome::kUnknownOrder, rejection, {}};
   return {AdminResult::Outcome::kRejected, rejection, *known};

@@ -115,9 +115,9 @@ class Replica final : private StateMachine {
   void submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms);
   // Plans an operator command (state_machine/admin_commands.h). administer() proposes the resulting
   // command.
-  using Planner = Plan (*)(const OrderStateMachine&, const base::OrderId&);
-  void administer(Planner plan, const base::OrderId& id, Done<AdminResult> done);
-  std::optional<OrderDetail> describe(const base::OrderId& id, base::SteadyMs now_ms) const;
+  using Planner = Plan (*)(const OrderStateMachine&, const ids::OrderId&);
+  void administer(Planner plan, const ids::OrderId& id, Done<AdminResult> done);
+  std::optional<OrderDetail> describe(const ids::OrderId& id, base::SteadyMs now_ms) const;
 
   // Delivers the result of a call from take_work(), exactly once. `coordinator` is the value that
   // came with the call. An error status means that the call's effect is unknown.
@@ -290,11 +290,11 @@ class Replica final : private StateMachine {
   void complete_proposal(const Committed& committed);
   void fail_lost_proposals(raft::Index until);
   absl::StatusOr<Submitted> submit_result(const Committed& committed);
-  AdminResult reject(const base::OrderId& id, const Rejection& rejection) const;
+  AdminResult reject(const ids::OrderId& id, const Rejection& rejection) const;
 
   // replica_membership.cc
   void complete_reads();
-  void respond_with_known_order(const base::OrderId& id, Done<Submitted> done,
+  void respond_with_known_order(const ids::OrderId& id, Done<Submitted> done,
                                 base::SteadyMs now_ms);
   void complete_membership_changes();
   void promote(base::SteadyMs now_ms);

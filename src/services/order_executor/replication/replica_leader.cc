@@ -67,7 +67,7 @@ void Replica::step_coordinator(base::SteadyMs now_ms) {
 
 void Replica::call(const BatchRequest& send) {
   OutgoingCall call{send.participant, send.call, leader_state_->term, {}};
-  for (const base::OrderId& id : send.ids) {
+  for (const ids::OrderId& id : send.ids) {
     const Order& order = *state_machine_.order(id);
     call.orders.push_back({id, order.lines, order.card_token, order.amount,
                            leader_state_->clocks.tick(order, event("send ", send.call)),
@@ -82,12 +82,12 @@ void Replica::on_reply(const BatchRequest& send, uint64_t coordinator,
   // Drop replies to a previous coordinator; the current one repeats the call.
   if (!leader_state_ || leader_state_->coordinator != coordinator) return;
   wake_at_ms_ = 0;
-  const auto unfinished = [this](const base::OrderId& id) {
+  const auto unfinished = [this](const ids::OrderId& id) {
     const Order* order = state_machine_.order(id);
     return order == nullptr || orders::terminal(order->state) ? nullptr : order;
   };
   if (!reply.ok()) {
-    for (const base::OrderId& id : send.ids) {
+    for (const ids::OrderId& id : send.ids) {
       const Order* order = unfinished(id);
       if (order != nullptr) leader_state_->clocks.tick(*order, event("", send.call, " failed"));
     }
@@ -96,7 +96,7 @@ void Replica::on_reply(const BatchRequest& send, uint64_t coordinator,
   std::vector<ParticipantResult> results;
   for (const ClockedResult& clocked : *reply) {
     results.push_back(clocked.result);
-    const base::OrderId& id = clocked.result.id;
+    const ids::OrderId& id = clocked.result.id;
     if (const Order* order = unfinished(id)) {
       leader_state_->clocks.receive(*order, event("recv ", send.call, " reply"), clocked.clock);
     }
@@ -124,7 +124,7 @@ std::optional<ClusterClock::Checkpoint> Replica::take_checkpoint() {
 
 void Replica::add_clock(Command& command) {
   OrderClocks& clocks = leader_state_->clocks;
-  const auto order = [this](const base::OrderId& id) -> const Order& {
+  const auto order = [this](const ids::OrderId& id) -> const Order& {
     return *state_machine_.order(id);
   };
   if (auto* decide = std::get_if<Decide>(&command)) {
@@ -180,7 +180,7 @@ void Replica::flush_histories() {
   if (leader_state_) leader_state_->clocks.flush_all();
 }
 
-std::optional<OrderDetail> Replica::describe(const base::OrderId& id, base::SteadyMs now_ms) const {
+std::optional<OrderDetail> Replica::describe(const ids::OrderId& id, base::SteadyMs now_ms) const {
   const TwoPhaseCommit idle_coordinator{TwoPhaseCommit::Config()};
   auto detail = order_executor::describe(
       state_machine_, leader_state_ ? leader_state_->two_phase_commit : idle_coordinator, id,

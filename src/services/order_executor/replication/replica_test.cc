@@ -114,7 +114,7 @@ class World {
   // state matches.
   void check_final_states() {
     std::map<State, int> ends;
-    for (const base::OrderId& id : accepted_) {
+    for (const ids::OrderId& id : accepted_) {
       const auto row = rows_.find(id);
       ASSERT_NE(row, rows_.end()) << id.value;
       const State state = row->second;
@@ -142,7 +142,7 @@ class World {
 
   // Updates the projected row. A terminal state must not change, even when a new leader projects it
   // again.
-  void project(const base::OrderId& id, State state) {
+  void project(const ids::OrderId& id, State state) {
     const auto [row, fresh] = rows_.try_emplace(id, state);
     if (!fresh && orders::terminal(row->second)) {
       EXPECT_EQ(row->second, state) << id.value << " left its terminal state";
@@ -152,7 +152,7 @@ class World {
   }
 
   void check_accepted_orders() {
-    for (const base::OrderId& id : accepted_) {
+    for (const ids::OrderId& id : accepted_) {
       const auto known = replica_->state_machine().find(id);
       const auto row = rows_.find(id);
       // A retired order remains only as its terminal row.
@@ -183,8 +183,8 @@ class World {
   uint64_t submitted_ = 0;
   std::vector<Submit> inbox_;
   std::vector<Replica::OutgoingBatch> calls_;
-  std::set<base::OrderId> accepted_;
-  std::map<base::OrderId, State> rows_;
+  std::set<ids::OrderId> accepted_;
+  std::map<ids::OrderId, State> rows_;
   size_t boots_with_orders_ = 0;
 };
 

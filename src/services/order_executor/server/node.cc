@@ -93,7 +93,7 @@ void Node::submit(Submit submit, Replica::Done<Submitted> done) {
     done(Submitted{task_queue_->closed() ? Outcome::kNotLeader : Outcome::kQueueFull, {}, ""});
 }
 
-void Node::find(base::OrderId id, Replica::Done<Found> done) {
+void Node::find(ids::OrderId id, Replica::Done<Found> done) {
   post_request(done, [this, id = std::move(id), done] {
     replica().read(
         [this, id, done](const absl::Status& read) {
@@ -105,22 +105,22 @@ void Node::find(base::OrderId id, Replica::Done<Found> done) {
   });
 }
 
-void Node::retry(base::OrderId id, AdminDone done) {
+void Node::retry(ids::OrderId id, AdminDone done) {
   post_request(done,
                [this, id = std::move(id), done] { replica().administer(plan_retry, id, done); });
 }
 
-void Node::abort(base::OrderId id, AdminDone done) {
+void Node::abort(ids::OrderId id, AdminDone done) {
   post_request(done,
                [this, id = std::move(id), done] { replica().administer(plan_abort, id, done); });
 }
 
-void Node::cancel(base::OrderId id, AdminDone done) {
+void Node::cancel(ids::OrderId id, AdminDone done) {
   post_request(done,
                [this, id = std::move(id), done] { replica().administer(plan_cancel, id, done); });
 }
 
-void Node::describe(base::OrderId id, Replica::Done<std::optional<OrderDetail>> done) {
+void Node::describe(ids::OrderId id, Replica::Done<std::optional<OrderDetail>> done) {
   post_request(
       done, [this, id = std::move(id), done] { done(replica().describe(id, clock_.steady_ms())); });
 }

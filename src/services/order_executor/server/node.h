@@ -184,14 +184,14 @@ class Node {
   void submit(Submit submit, Replica::Done<Submitted> done);
   // Reads an order linearizably. Returns UNAVAILABLE if the node is stopping, its task queue is
   // full or no majority responds within 1 s, and RESOURCE_EXHAUSTED if 10,000 reads are pending.
-  void find(base::OrderId id, Replica::Done<Found> done);
+  void find(ids::OrderId id, Replica::Done<Found> done);
   // Operator commands (state_machine/admin_commands.h). `done` runs once the entry is durable and
   // applied, or with a rejection.
-  void retry(base::OrderId id, AdminDone done);
-  void abort(base::OrderId id, AdminDone done);
-  void cancel(base::OrderId id, AdminDone done);  // on behalf of the customer
+  void retry(ids::OrderId id, AdminDone done);
+  void abort(ids::OrderId id, AdminDone done);
+  void cancel(ids::OrderId id, AdminDone done);  // on behalf of the customer
   // Returns an order's details, or empty if the state machine does not have it.
-  void describe(base::OrderId id, Replica::Done<std::optional<OrderDetail>> done);
+  void describe(ids::OrderId id, Replica::Done<std::optional<OrderDetail>> done);
   // Reports that the terminal rows of these orders are durable in the database.
   void projected(std::vector<RetiredOrder> orders);
 

@@ -4,8 +4,8 @@
 #include <chrono>
 
 #include "base/backoff.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "telemetry/log.h"
 
 namespace bookstore::order_executor {
@@ -153,7 +153,7 @@ void Projector::requeue(const std::vector<orders::Transition>& batch) {
 
 // Keeps the order's newest transition and its earliest due time.
 void Projector::put_locked(orders::Transition transition, base::SteadyMs due_ms) {
-  const base::OrderId id = transition.order_id;
+  const ids::OrderId id = transition.order_id;
   Pending& pending = waiting_.try_emplace(id, Pending{transition, INT64_MAX}).first->second;
   if (pending.transition.index < transition.index) pending.transition = std::move(transition);
   if (pending.due_ms <= due_ms) return;

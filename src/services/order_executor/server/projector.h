@@ -117,8 +117,8 @@ class Projector {
 
   mutable std::mutex mutex_;  // guards the fields below
   std::condition_variable changed_;
-  std::map<base::OrderId, Pending> waiting_;
-  std::set<std::pair<base::SteadyMs, base::OrderId>> by_due_;  // the same orders as waiting_
+  std::map<ids::OrderId, Pending> waiting_;
+  std::set<std::pair<base::SteadyMs, ids::OrderId>> by_due_;  // the same orders as waiting_
   uint32_t failures_in_a_row_ = 0;
   bool stopping_ = false;
 };

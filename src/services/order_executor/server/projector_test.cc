@@ -128,7 +128,7 @@ TEST(Projector, RepeatsOnlyTheTransitionOfADamagedRow) {
   const auto write = [&](const auto& batch,
                          base::Deadline deadline) -> absl::StatusOr<orders::ProjectionReport> {
     if (!repaired &&
-        std::ranges::count(batch, base::OrderId{"damaged"}, &orders::Transition::order_id) > 0)
+        std::ranges::count(batch, ids::OrderId{"damaged"}, &orders::Transition::order_id) > 0)
       return absl::DataLossError("damaged row");
     return rows.write()(batch, deadline);
   };

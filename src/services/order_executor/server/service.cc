@@ -63,7 +63,7 @@ absl::StatusOr<std::vector<Line>> read_lines(const wire::SubmitRequest& request)
   }
   std::vector<Line> lines;
   for (const auto& line : request.lines()) {
-    if (!base::valid_book_id(line.book_id())) return invalid_request("a book id is malformed");
+    if (!ids::valid_book_id(line.book_id())) return invalid_request("a book id is malformed");
     if (line.quantity() < 1 || line.quantity() > kQuantityMax) {
       return invalid_request("a quantity is not between 1 and 99");
     }
@@ -227,7 +227,7 @@ void add_status(rpc::Server& server, Node& node, const RpcParticipants& particip
 absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
                                    const causality::VectorClock& call_clock) {
   Submit submit;
-  const auto id = base::parse_order_id(request.order_id());
+  const auto id = ids::parse_order_id(request.order_id());
   if (!id) return invalid_request("the order id is malformed");
   submit.id = *id;
   BOOKSTORE_ASSIGN_OR_RETURN(submit.lines, read_lines(request));

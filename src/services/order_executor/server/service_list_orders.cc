@@ -12,7 +12,7 @@ namespace wire = contracts::executor;
 constexpr int kPageOrdersMax = 2'000;
 constexpr size_t kPageBytesMax = 512 << 10;
 
-wire::LoggedOrder logged_order(const OrderStateMachine& state, const base::OrderId& id) {
+wire::LoggedOrder logged_order(const OrderStateMachine& state, const ids::OrderId& id) {
   const OrderSummary summary = *state.find(id);
   wire::LoggedOrder logged;
   logged.set_order_id(id.value);
@@ -33,8 +33,8 @@ wire::LoggedOrder logged_order(const OrderStateMachine& state, const base::Order
   return logged;
 }
 
-wire::ListOrdersReply page_after(const OrderStateMachine& state, const base::OrderId& after) {
-  const std::vector<base::OrderId> ids = state.known_ids();
+wire::ListOrdersReply page_after(const OrderStateMachine& state, const ids::OrderId& after) {
+  const std::vector<ids::OrderId> ids = state.known_ids();
   wire::ListOrdersReply page;
   size_t bytes = 0;
   for (auto id = std::upper_bound(ids.begin(), ids.end(), after);

@@ -43,7 +43,7 @@ class ServiceTest : public testing::Test {
 
   wire::SubmitRequest request() {
     wire::SubmitRequest request;
-    request.set_order_id(base::make_order_id(clock_, random_).value);
+    request.set_order_id(ids::make_order_id(clock_, random_).value);
     auto& line = *request.add_lines();
     line.set_book_id("bk-001");
     line.set_quantity(2);
@@ -62,7 +62,7 @@ class ServiceTest : public testing::Test {
   base::SystemClock clock_;
   base::SystemRandom random_;
   UnresponsiveParticipants participants_;
-  resilience::ActivePolicy policies_;
+  failure_policy::ActivePolicy policies_;
   RpcParticipants guarded_{
       {.inventory = {"127.0.0.1:1"}, .payment = {"127.0.0.1:1"}, .policies = &policies_},
       clock_,
@@ -86,7 +86,7 @@ TEST_F(ServiceTest, SubmitIsIdempotentAndOrderIsReadable) {
   get.set_order_id(submit.order_id());
   const auto found = client_->call_and_wait(wire::kGetOrder, get, within(10'000));
   EXPECT_NE(found->state(), wire::ORDER_STATE_UNSPECIFIED);
-  get.set_order_id(base::make_order_id(clock_, random_).value);
+  get.set_order_id(ids::make_order_id(clock_, random_).value);
   const auto unknown = client_->call_and_wait(wire::kGetOrder, get, within(10'000));
   EXPECT_EQ(unknown->state(), wire::ORDER_STATE_UNSPECIFIED);
 }
@@ -215,7 +215,7 @@ TEST_F(ServiceTest, StatusIncludesBreakersOnRequest) {
     return by_target;
   };
   EXPECT_EQ(breaker_states().size(), 2u) << "breakers must be listed before the first order";
-  policies_.set_override({"payment", resilience::TrafficClass::kExecution},
+  policies_.set_override({"payment", failure_policy::TrafficClass::kExecution},
                          resilience::CircuitBreaker::Mode::kForcedOpen);
   EXPECT_EQ(breaker_states().at("payment"), State::kForcedOpen);
   EXPECT_EQ(breaker_states().at("inventory"), State::kClosed);

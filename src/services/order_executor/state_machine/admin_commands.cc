@@ -43,7 +43,7 @@ std::string rejection_message(const Plan& plan) {
 
 }  // namespace
 
-Plan plan_retry(const OrderStateMachine& state_machine, const base::OrderId& id) {
+Plan plan_retry(const OrderStateMachine& state_machine, const ids::OrderId& id) {
   const auto summary = state_machine.find(id);
   if (!summary) return unknown_order();
   if (orders::terminal(summary->state)) return finished(*summary);
@@ -54,7 +54,7 @@ Plan plan_retry(const OrderStateMachine& state_machine, const base::OrderId& id)
                                 " and continues automatically")};
 }
 
-Plan plan_abort(const OrderStateMachine& state_machine, const base::OrderId& id) {
+Plan plan_abort(const OrderStateMachine& state_machine, const ids::OrderId& id) {
   const auto summary = state_machine.find(id);
   if (!summary) return unknown_order();
   if (orders::terminal(summary->state)) return finished(*summary);
@@ -72,7 +72,7 @@ Plan plan_abort(const OrderStateMachine& state_machine, const base::OrderId& id)
   return Rejection{"decided_commit", "the order has a COMMIT decision and will be completed"};
 }
 
-Plan plan_cancel(const OrderStateMachine& state_machine, const base::OrderId& id) {
+Plan plan_cancel(const OrderStateMachine& state_machine, const ids::OrderId& id) {
   const auto summary = state_machine.find(id);
   if (!summary) return unknown_order();
   if (orders::terminal(summary->state)) return finished(*summary);
@@ -81,7 +81,7 @@ Plan plan_cancel(const OrderStateMachine& state_machine, const base::OrderId& id
 }
 
 std::optional<OrderDetail> describe(const OrderStateMachine& state_machine,
-                                    const TwoPhaseCommit& coordinator, const base::OrderId& id,
+                                    const TwoPhaseCommit& coordinator, const ids::OrderId& id,
                                     base::SteadyMs now_ms) {
   const auto summary = state_machine.find(id);
   if (!summary) return std::nullopt;

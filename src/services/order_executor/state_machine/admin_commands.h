@@ -4,6 +4,7 @@
 #include <string>
 #include <variant>
 
+#include "money/money.h"
 #include "order_executor/coordinator/two_phase_commit.h"
 #include "order_executor/state_machine/order_state_machine.h"
 
@@ -24,14 +25,14 @@ using Plan = std::variant<Command, Rejection>;
 
 // Plans to resume an order that needs attention from the step
 // where it stopped. Rejects any other unfinished order with `no_attention_needed`.
-Plan plan_retry(const OrderStateMachine& state_machine, const base::OrderId& id);
+Plan plan_retry(const OrderStateMachine& state_machine, const ids::OrderId& id);
 // Plans an operator's abort: Cancel for a waiting order, Decide ABORT for an undecided one, and
 // Fail if the capture was permanently declined. Otherwise rejects with `decided_commit` or
 // `decided_abort`, because inventory or payment may already have received the decision.
-Plan plan_abort(const OrderStateMachine& state_machine, const base::OrderId& id);
+Plan plan_abort(const OrderStateMachine& state_machine, const ids::OrderId& id);
 // Plans a customer's cancellation, which is allowed only until the order begins executing
 // (docs/protocol.md E5). Later it rejects with `begun`.
-Plan plan_cancel(const OrderStateMachine& state_machine, const base::OrderId& id);
+Plan plan_cancel(const OrderStateMachine& state_machine, const ids::OrderId& id);
 
 // The details of one order, shown by `bookstorectl orders show`.
 struct OrderDetail {
@@ -42,7 +43,7 @@ struct OrderDetail {
   std::optional<AttentionKind> attention_kind;  // Set while the order needs attention.
   std::optional<AbortScope> abort_scope;        // Set once ABORT is decided.
   ShippingClass shipping_class = ShippingClass::kStandard;
-  base::Money amount;
+  money::Money amount;
   base::WallMs since_ms = 0;  // Cluster (log) time of the last state transition.
   // Deadline of the order's Submit, in cluster time.
   base::WallMs accept_before_ms = 0;
@@ -57,7 +58,7 @@ struct OrderDetail {
 };
 // Returns the details of order `id`, or nullopt if it is unknown.
 std::optional<OrderDetail> describe(const OrderStateMachine& state_machine,
-                                    const TwoPhaseCommit& coordinator, const base::OrderId& id,
+                                    const TwoPhaseCommit& coordinator, const ids::OrderId& id,
                                     base::SteadyMs now_ms);
 
 }  // namespace bookstore::order_executor

@@ -36,7 +36,7 @@ class AdminTest : public testing::Test {
   OrderDetail detail() { return *describe(state_machine_, TwoPhaseCommit({}), id_, 0); }
 
   static constexpr base::WallMs kNow = 500'000;
-  const base::OrderId id_{"a"};
+  const ids::OrderId id_{"a"};
   OrderStateMachine state_machine_;
   uint64_t index_ = 0;
 };

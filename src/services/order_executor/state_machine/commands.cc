@@ -21,7 +21,7 @@ static_assert(std::size(kNames) == std::variant_size_v<Command>);
 struct Encoder {
   ByteWriter& out;
 
-  void ids(const std::vector<base::OrderId>& ids) {
+  void ids(const std::vector<ids::OrderId>& ids) {
     BOOKSTORE_CHECK(ids.size() <= kBatchMax, ids.size());
     out.varint(ids.size());
     for (const auto& id : ids) out.string(id.value);
@@ -140,12 +140,12 @@ class Decoder {
   }
 
  private:
-  base::OrderId id() { return {in_.string()}; }
+  ids::OrderId id() { return {in_.string()}; }
 
-  std::vector<base::OrderId> ids() {
+  std::vector<ids::OrderId> ids() {
     const uint64_t count = in_.varint();
     expect(count <= kBatchMax);
-    std::vector<base::OrderId> ids;
+    std::vector<ids::OrderId> ids;
     for (uint64_t i = 0; in_range_ && in_.ok() && i < count; ++i) ids.push_back(id());
     return ids;
   }

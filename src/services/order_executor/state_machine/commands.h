@@ -30,9 +30,9 @@ struct Line {
 // Submit adds an order to the queue, unless its id is already known, the queue is full, or cluster
 // time has passed the deadline `accept_before_ms` (inclusive).
 struct Submit {
-  base::OrderId id;
+  ids::OrderId id;
   std::vector<Line> lines;
-  base::Money amount;
+  money::Money amount;
   std::string card_token;
   ShippingClass shipping_class = ShippingClass::kStandard;
   std::string clock;
@@ -44,14 +44,14 @@ struct Submit {
 
 // Starts executing up to kBatchMax waiting orders, in the given sequence.
 struct Begin {
-  std::vector<base::OrderId> ids;
+  std::vector<ids::OrderId> ids;
   friend bool operator==(const Begin&, const Begin&) = default;
 };
 
 // Records the decision; this is the commit point of the two-phase commit. Only the first Decide of
 // an order takes effect.
 struct Decide {
-  base::OrderId id;
+  ids::OrderId id;
   Decision decision = Decision::kNone;
   AbortScope abort_scope = AbortScope::kBoth;  // Read only for kAbort.
   std::string reason;                          // For example out_of_stock or card_declined.
@@ -61,14 +61,14 @@ struct Decide {
 
 // Completes or fails an order after all participants have acknowledged the decision.
 struct Finish {
-  base::OrderId id;
+  ids::OrderId id;
   std::string clock;
   friend bool operator==(const Finish&, const Finish&) = default;
 };
 
 // Marks an order as needing attention. Its execution continues only after an operator acts.
 struct MarkNeedsAttention {
-  base::OrderId id;
+  ids::OrderId id;
   AttentionKind kind = AttentionKind::kProtocolViolation;
   std::string reason;
   std::string clock;
@@ -77,21 +77,21 @@ struct MarkNeedsAttention {
 
 // Resumes an order that needs attention. Issued by an operator.
 struct Resume {
-  base::OrderId id;
+  ids::OrderId id;
   friend bool operator==(const Resume&, const Resume&) = default;
 };
 
 // Aborts an order whose capture was permanently declined: the authorisation is voided, the stock is
 // released and the order fails. Issued by an operator.
 struct Fail {
-  base::OrderId id;
+  ids::OrderId id;
   std::string reason;
   friend bool operator==(const Fail&, const Fail&) = default;
 };
 
 // Cancels a waiting order. Illegal after Begin.
 struct Cancel {
-  base::OrderId id;
+  ids::OrderId id;
   std::string reason;
   friend bool operator==(const Cancel&, const Cancel&) = default;
 };
@@ -100,7 +100,7 @@ struct Cancel {
 // written to that row. The row is final, so no Submit with a later deadline can exist
 // (docs/adr/0006).
 struct RetiredOrder {
-  base::OrderId id;
+  ids::OrderId id;
   base::WallMs accept_before_ms = 0;
   friend auto operator<=>(const RetiredOrder&, const RetiredOrder&) = default;
 };

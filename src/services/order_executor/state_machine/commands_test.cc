@@ -13,14 +13,14 @@ std::string random_text(base::Random& random) {
   return text;
 }
 
-std::vector<base::OrderId> random_ids(base::Random& random) {
-  std::vector<base::OrderId> ids;
+std::vector<ids::OrderId> random_ids(base::Random& random) {
+  std::vector<ids::OrderId> ids;
   for (uint64_t i = random.below(kBatchMax + 1); i > 0; --i) ids.push_back({random_text(random)});
   return ids;
 }
 
 Command random_command(base::Random& random, size_t kind) {
-  const base::OrderId id{random_text(random)};
+  const ids::OrderId id{random_text(random)};
   switch (kind) {
     case 0: {
       Submit submit{id,

@@ -7,7 +7,7 @@
 
 namespace bookstore::order_executor {
 
-void DispatchQueue::push(base::OrderId id, int64_t key, uint64_t index) {
+void DispatchQueue::push(ids::OrderId id, int64_t key, uint64_t index) {
   const bool inserted = by_key_.emplace(SortKey{key, index}, std::move(id)).second;
   BOOKSTORE_CHECK(inserted && key_by_index_.emplace(index, key).second, "duplicate index ", index);
 }
@@ -22,8 +22,8 @@ void DispatchQueue::drop(int64_t key, uint64_t index) {
                   "order is not queued: key ", key, " index ", index);
 }
 
-std::vector<base::OrderId> DispatchQueue::next(size_t count) const {
-  std::vector<base::OrderId> ids;
+std::vector<ids::OrderId> DispatchQueue::next(size_t count) const {
+  std::vector<ids::OrderId> ids;
   std::set<uint64_t> taken;
   auto by_key = by_key_.begin();
   auto oldest = key_by_index_.begin();

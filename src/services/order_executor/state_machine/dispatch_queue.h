@@ -22,14 +22,14 @@ class DispatchQueue {
 
   explicit DispatchQueue(uint64_t dispatched = 0) : dispatched_(dispatched) {}
 
-  void push(base::OrderId id, int64_t key, uint64_t index);
+  void push(ids::OrderId id, int64_t key, uint64_t index);
   // Removes a queued order and counts it as a dispatch. The order must be in the queue.
   void dispatch(int64_t key, uint64_t index);
   // Removes a queued order without counting a dispatch. The order must be in the queue.
   void drop(int64_t key, uint64_t index);
 
   // Returns up to `count` orders in dispatch order, without removing them.
-  std::vector<base::OrderId> next(size_t count) const;
+  std::vector<ids::OrderId> next(size_t count) const;
 
   // Returns the number of orders with a smaller (key, index). Takes linear time, so use it only for
   // diagnostics.
@@ -43,7 +43,7 @@ class DispatchQueue {
   using SortKey = std::pair<int64_t, uint64_t>;  // Key and index of the Submit entry.
 
   // Invariant: both maps hold the same orders, and indexes are unique.
-  std::map<SortKey, base::OrderId> by_key_;
+  std::map<SortKey, ids::OrderId> by_key_;
   std::map<uint64_t, int64_t> key_by_index_;  // Oldest order first.
   uint64_t dispatched_ = 0;
 };

@@ -47,7 +47,7 @@ Verdict OrderStateMachine::on(const Submit& c, ApplyResult& applied) {
 }
 
 Verdict OrderStateMachine::on(const Begin& c, ApplyResult& applied) {
-  for (const base::OrderId& id : c.ids) {
+  for (const ids::OrderId& id : c.ids) {
     Order* order = find_order(id);
     // Skip an order that was canceled after it was selected, or that was selected twice.
     if (order == nullptr || order->state != State::kAccepted) continue;
@@ -172,7 +172,7 @@ Verdict OrderStateMachine::on(const RaiseFormat& c, ApplyResult&) {
   return Verdict::kApplied;
 }
 
-std::optional<OrderSummary> OrderStateMachine::find(const base::OrderId& id) const {
+std::optional<OrderSummary> OrderStateMachine::find(const ids::OrderId& id) const {
   if (const Order* found = order(id)) {
     return OrderSummary{found->state, found->reason, found->index, found->clock};
   }
@@ -181,20 +181,20 @@ std::optional<OrderSummary> OrderStateMachine::find(const base::OrderId& id) con
   return OrderSummary{finished->second.state, finished->second.reason, finished->second.index};
 }
 
-std::vector<base::OrderId> OrderStateMachine::known_ids() const {
-  std::vector<base::OrderId> ids;
+std::vector<ids::OrderId> OrderStateMachine::known_ids() const {
+  std::vector<ids::OrderId> ids;
   for (const auto& [id, order] : orders_) ids.push_back(id);
   for (const auto& [accept_before_ms, id] : by_expiry_) ids.push_back(id);
   std::sort(ids.begin(), ids.end());
   return ids;
 }
 
-const Order* OrderStateMachine::order(const base::OrderId& id) const {
+const Order* OrderStateMachine::order(const ids::OrderId& id) const {
   const auto found = orders_.find(id);
   return found == orders_.end() ? nullptr : &found->second;
 }
 
-std::vector<base::OrderId> OrderStateMachine::next_to_begin(size_t count) const {
+std::vector<ids::OrderId> OrderStateMachine::next_to_begin(size_t count) const {
   const size_t capacity = configuration_.executing_capacity;
   if (executing_.size() >= capacity) return {};
   return queue_.next(std::min({count, kBatchMax, capacity - executing_.size()}));
@@ -205,7 +205,7 @@ size_t OrderStateMachine::queue_position(const Order& order) const {
   return queue_.ahead_of(order.key, order.accepted_index) + 1;
 }
 
-base::WallMs OrderStateMachine::accept_before_ms(const base::OrderId& id) const {
+base::WallMs OrderStateMachine::accept_before_ms(const ids::OrderId& id) const {
   if (const Order* found = order(id)) return found->accept_before_ms;
   const auto finished = finished_.find(id);
   return finished == finished_.end() ? 0 : finished->second.accept_before_ms;
@@ -227,7 +227,7 @@ void OrderStateMachine::raise_accept_before(const Submit& c) {
   by_expiry_.emplace(finished.accept_before_ms, c.id);
 }
 
-Order* OrderStateMachine::find_order(const base::OrderId& id) {
+Order* OrderStateMachine::find_order(const ids::OrderId& id) {
   const auto found = orders_.find(id);
   if (found == orders_.end()) return nullptr;
   changed_.push_back(&found->second);

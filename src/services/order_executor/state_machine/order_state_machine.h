@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "money/money.h"
 #include "order_executor/state_machine/commands.h"
 #include "order_executor/state_machine/dispatch_queue.h"
 #include "order_executor/state_machine/order_state.h"
@@ -19,7 +20,7 @@ namespace bookstore::order_executor {
 // An order that has been accepted and not yet retired. Retiring a finished order, once its final
 // state is durable in PostgreSQL, reduces it to a small record for detecting duplicate Submits.
 struct Order {
-  base::OrderId id;
+  ids::OrderId id;
   State state = State::kSubmitting;
   uint64_t accepted_index = 0;  // Index of the Submit entry.
   uint64_t index = 0;           // Index of the entry that set `state`.
@@ -27,7 +28,7 @@ struct Order {
   int64_t key = 0;              // Sort key in the DispatchQueue.
   // `lines` and `card_token` are cleared when the order reaches a terminal state.
   std::vector<Line> lines;
-  base::Money amount;
+  money::Money amount;
   std::string card_token;
   ShippingClass shipping_class = ShippingClass::kStandard;
   // Latest deadline of a Submit for this id, in cluster time.
@@ -46,7 +47,7 @@ struct Order {
 
 // A state transition of one order, consumed by the projector and the event log.
 struct Transition {
-  base::OrderId id;
+  ids::OrderId id;
   State from = State::kSubmitting;
   State to = State::kAccepted;
   std::string reason;
@@ -94,20 +95,20 @@ class OrderStateMachine {
 
   // Returns the latest Submit deadline for `id`, until which the id is retained at least, or 0 if
   // the id is unknown.
-  base::WallMs accept_before_ms(const base::OrderId& id) const;
+  base::WallMs accept_before_ms(const ids::OrderId& id) const;
   // Returns nullopt if the id was never accepted, or was retired and its deadline has passed.
-  std::optional<OrderSummary> find(const base::OrderId& id) const;
+  std::optional<OrderSummary> find(const ids::OrderId& id) const;
   // Returns null if the order is unknown or retired. The pointer is valid until the next apply().
-  const Order* order(const base::OrderId& id) const;
+  const Order* order(const ids::OrderId& id) const;
   // Returns all accepted orders that are not retired.
-  const std::map<base::OrderId, Order>& orders() const { return orders_; }
+  const std::map<ids::OrderId, Order>& orders() const { return orders_; }
   // Returns the ids of all unretired and retired orders, in ascending order. Takes O(n log n).
-  std::vector<base::OrderId> known_ids() const;
+  std::vector<ids::OrderId> known_ids() const;
 
   // Returns the ids of executing orders. Excludes orders that need attention.
-  const std::set<base::OrderId>& executing() const { return executing_; }
+  const std::set<ids::OrderId>& executing() const { return executing_; }
   // Returns the next waiting orders, limited by `count`, kBatchMax and the free executing capacity.
-  std::vector<base::OrderId> next_to_begin(size_t count) const;
+  std::vector<ids::OrderId> next_to_begin(size_t count) const;
 
   // Returns the order's 1-based queue position by key, or 0 if it is not waiting. Takes linear
   // time.
@@ -165,28 +166,28 @@ class OrderStateMachine {
   Verdict on(const RaiseFormat& c, ApplyResult& applied);
 
   // Returns the order for modification and schedules it for rehashing. Returns null if not found.
-  Order* find_order(const base::OrderId& id);
+  Order* find_order(const ids::OrderId& id);
   void raise_accept_before(const Submit& c);
   void transition_to(Order& order, State to, std::string reason, std::string_view clock,
                      ApplyResult& applied);
   void expire_finished();
   bool restore(Order order);
-  bool restore(base::OrderId id, Finished finished);
+  bool restore(ids::OrderId id, Finished finished);
 
   // Defined in serialization.cc.
   template <class Writer>
   void write_header(Writer& out) const;
   template <class Writer>
-  static void write_finished(const base::OrderId& id, const Finished& finished, Writer& out);
-  static uint64_t hash_of(const base::OrderId& id, const Finished& finished);
+  static void write_finished(const ids::OrderId& id, const Finished& finished, Writer& out);
+  static uint64_t hash_of(const ids::OrderId& id, const Finished& finished);
   void rehash_changed();
 
-  std::map<base::OrderId, Order> orders_;
-  std::set<base::OrderId> executing_;  // Exactly the orders_ in state kExecuting.
-  DispatchQueue queue_;                // Exactly the orders_ in state kAccepted.
+  std::map<ids::OrderId, Order> orders_;
+  std::set<ids::OrderId> executing_;  // Exactly the orders_ in state kExecuting.
+  DispatchQueue queue_;               // Exactly the orders_ in state kAccepted.
   // Retired orders, retained to detect duplicate Submits. by_expiry_ holds the same ids.
-  std::unordered_map<base::OrderId, Finished> finished_;
-  std::set<std::pair<base::WallMs, base::OrderId>> by_expiry_;
+  std::unordered_map<ids::OrderId, Finished> finished_;
+  std::set<std::pair<base::WallMs, ids::OrderId>> by_expiry_;
   Configure configuration_;
   base::WallMs time_ms_ = 0;
   uint64_t applied_index_ = 0;

@@ -245,9 +245,9 @@ TEST(OrderStateMachine, WaitIsBoundedUnderOverload) {
   for (uint64_t seed = 0; seed < 6; ++seed) {
     base::SeededRandom random(seed);
     Log log;
-    std::map<base::OrderId, uint64_t> ahead;  // Queue length when each order was submitted.
+    std::map<ids::OrderId, uint64_t> ahead;  // Queue length when each order was submitted.
     uint64_t served = 0;
-    std::map<base::OrderId, uint64_t> served_at_entry;
+    std::map<ids::OrderId, uint64_t> served_at_entry;
     for (int round = 0; round < 300; ++round) {
       // Submit mostly express orders, at times faster than they are dispatched.
       for (uint64_t i = random.below(4); i > 0; --i) {
@@ -291,7 +291,7 @@ std::vector<Entry> random_entries(uint64_t seed) {
   std::vector<Entry> entries;
   base::WallMs now_ms = kNow;
   for (int i = 0; i < 400; ++i) {
-    const base::OrderId id{std::to_string(random.below(12))};
+    const ids::OrderId id{std::to_string(random.below(12))};
     now_ms += static_cast<base::WallMs>(random.below(100)) - 20;
     Command command;
     switch (random.below(12)) {
@@ -362,7 +362,7 @@ TEST(OrderStateMachine, RandomEntriesProduceOnlyLegalTransitions) {
   uint64_t terminal_seen = 0;
   for (uint64_t seed = 100; seed < 140; ++seed) {
     OrderStateMachine state_machine;
-    std::map<base::OrderId, State> known;
+    std::map<ids::OrderId, State> known;
     uint64_t index = 0;
     for (const Entry& entry : random_entries(seed)) {
       for (const Transition& transition : state_machine.apply(++index, entry).transitions) {

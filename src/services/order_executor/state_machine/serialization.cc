@@ -170,7 +170,7 @@ void OrderStateMachine::write_header(Writer& out) const {
 }
 
 template <class Writer>
-void OrderStateMachine::write_finished(const base::OrderId& id, const Finished& finished,
+void OrderStateMachine::write_finished(const ids::OrderId& id, const Finished& finished,
                                        Writer& out) {
   out.u64(static_cast<uint64_t>(finished.accept_before_ms));
   out.string(id.value);
@@ -214,7 +214,7 @@ std::optional<OrderStateMachine> OrderStateMachine::decode(std::string_view byte
   }
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
     const base::WallMs accept_before_ms = reader.i64();
-    base::OrderId id{reader.in().string()};
+    ids::OrderId id{reader.in().string()};
     Finished finished{reader.state(), reader.in().string(), reader.in().u64(), accept_before_ms};
     reader.expect(orders::terminal(finished.state));
     if (!reader.ok() || !state_machine.restore(std::move(id), std::move(finished)))
@@ -236,14 +236,14 @@ bool OrderStateMachine::restore(Order order) {
     queue_.push(order.id, order.key, order.accepted_index);
   }
   if (order.state == State::kExecuting) executing_.insert(executing_.end(), order.id);
-  const base::OrderId id = order.id;
+  const ids::OrderId id = order.id;
   changed_.push_back(&orders_.emplace_hint(orders_.end(), id, std::move(order))->second);
   rehash_changed();
   return true;
 }
 
-bool OrderStateMachine::restore(base::OrderId id, Finished finished) {
-  const std::pair<base::WallMs, base::OrderId> expiry_key(finished.accept_before_ms, id);
+bool OrderStateMachine::restore(ids::OrderId id, Finished finished) {
+  const std::pair<base::WallMs, ids::OrderId> expiry_key(finished.accept_before_ms, id);
   if (!by_expiry_.empty() && !(*by_expiry_.rbegin() < expiry_key)) return false;
   const uint64_t hash = hash_of(id, finished);
   if (orders_.count(id) != 0 || !finished_.emplace(std::move(id), std::move(finished)).second) {
@@ -254,7 +254,7 @@ bool OrderStateMachine::restore(base::OrderId id, Finished finished) {
   return true;
 }
 
-uint64_t OrderStateMachine::hash_of(const base::OrderId& id, const Finished& finished) {
+uint64_t OrderStateMachine::hash_of(const ids::OrderId& id, const Finished& finished) {
   HashWriter out;
   write_finished(id, finished, out);
   return out.hash();

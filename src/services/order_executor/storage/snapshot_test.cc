@@ -23,7 +23,7 @@ class Entries {
   explicit Entries(uint64_t seed) : random_(seed) {}
 
   Command next() {
-    const base::OrderId id{absl::StrCat("order-", random_.below(submitted_ + 1))};
+    const ids::OrderId id{absl::StrCat("order-", random_.below(submitted_ + 1))};
     const uint64_t kind = random_.below(16);
     if (kind < 5) return submit();
     if (kind < 8) return Begin{{id}};
@@ -51,7 +51,7 @@ class Entries {
     submit.accept_before_ms = kTakenAt + now_ms_ + 1'000;
     return submit;
   }
-  Command decide(const base::OrderId& id) {
+  Command decide(const ids::OrderId& id) {
     return Decide{id, random_.below(2) == 0 ? Decision::kCommit : Decision::kAbort,
                   static_cast<AbortScope>(random_.below(3)), "reason", "clock"};
   }

@@ -2,8 +2,8 @@
 
 #include <chrono>
 
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "payment/calls.h"
 #include "payment/payments.h"
 #include "telemetry/span.h"

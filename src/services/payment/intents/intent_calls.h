@@ -18,7 +18,7 @@ namespace bookstore::payment {
 struct AuthoriseCall {
   std::string order_id;
   std::string token;  // The vault's token for the payment method.
-  base::Money amount;
+  money::Money amount;
 };
 struct AuthoriseBegin {
   Authorisation reply;  // Final if there is no task.

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/status.h"
+#include "ids/ids.h"
 #include "payment/intents/intent_steps.h"
 #include "telemetry/log.h"
 
@@ -33,7 +33,7 @@ absl::StatusOr<std::vector<StepResult>> IntentSettlements::run(const std::string
   BOOKSTORE_ASSIGN_OR_RETURN(Provider* const provider, provider_for(task));
   if (is_paused(order_id)) return std::vector<StepResult>{};
   auto step_results =
-      run_intent_task(*provider, order_id, task, base::make_ulid(clock_, random_), deadline);
+      run_intent_task(*provider, order_id, task, ids::make_ulid(clock_, random_), deadline);
   if (step_results.ok()) record_read(order_id, task, has_foreign_capture(*step_results));
   return step_results;
 }

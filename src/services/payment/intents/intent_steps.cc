@@ -15,7 +15,7 @@ using ResponseKind = IntentResponse::Kind;
 using StepResults = std::vector<StepResult>;
 
 // A client that has the client secret can confirm the intent with another card (A3).
-bool is_our_hold(const PaymentIntent& intent, const base::Money& amount,
+bool is_our_hold(const PaymentIntent& intent, const money::Money& amount,
                  const std::string& payment_method_id) {
   return intent.status == IntentStatus::kRequiresCapture && intent.amount == amount &&
          intent.capturable_minor == amount.minor && intent.payment_method_id == payment_method_id;
@@ -139,7 +139,7 @@ class Settlement {
       return StepResults{{keys_.capture, Outcome::kDeclined, "expired_authorisation"}};
     if (is_fully_refunded(intent))
       return StepResults{{keys_.capture, Outcome::kDeclined, "refunded"}};
-    if (base::Money{intent.amount.currency, intent.received_minor} != task_.amount)
+    if (money::Money{intent.amount.currency, intent.received_minor} != task_.amount)
       return StepResults{{keys_.capture, Outcome::kUnknown, std::string(kForeignCapture)}};
     return StepResults{{keys_.capture, Outcome::kApproved, ""}};
   }

@@ -25,7 +25,7 @@ enum class ProviderRefundStatus : uint8_t { kPending, kSucceeded, kFailed };
 struct ProviderRefund {
   std::string id;
   std::string attempt_id;  // From NewRefund. Empty for a refund made in the provider's dashboard.
-  base::Money amount;
+  money::Money amount;
   ProviderRefundStatus status = ProviderRefundStatus::kPending;
   std::string failure = {};  // The provider's reason code. Not empty if the refund has failed.
   base::WallMs created_ms = 0;
@@ -37,7 +37,7 @@ struct ProviderDispute {
   std::string id;
   DisputeStatus status = DisputeStatus::kOpen;
   std::string reason;  // The provider's code, such as fraudulent.
-  base::Money amount;
+  money::Money amount;
   base::WallMs created_ms = 0;
 };
 

@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "base/concurrency/worker_pool.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "contracts/methods.h"
+#include "ids/ids.h"
 #include "payment/refunds/refund_ledger.h"
 
 namespace bookstore::payment {
@@ -61,7 +61,7 @@ absl::StatusOr<wire::SyncRefundsReply> sync_refunds(Refunds& refunds,
 absl::Status simulate_event(SandboxRefunds& sandbox,
                             const wire::SimulateSandboxEventRequest& request,
                             base::Deadline deadline) {
-  if (!base::parse_order_id(request.order_id()) || request.amount_minor() < 0 ||
+  if (!ids::parse_order_id(request.order_id()) || request.amount_minor() < 0 ||
       request.event() <= wire::SANDBOX_EVENT_UNSPECIFIED ||
       request.event() > wire::SandboxEvent_MAX)
     return absl::InvalidArgumentError("the order id, the event or the amount is malformed");

@@ -4,9 +4,9 @@
 #include <array>
 
 #include "base/check.h"
+#include "base/status.h"
 #include "crash/crash_point.h"
 #include "ids/ids.h"
-#include "base/status.h"
 #include "postgres/decode.h"
 #include "telemetry/log.h"
 
@@ -67,12 +67,12 @@ RefundAttempt attempt_in(const postgres::Row& row) {
 // `after` begins with the attempts of `before`.
 absl::Status commit_attempts(postgres::Transaction& transaction, const std::string& order_id,
                              const RefundAttempts& before, const RefundAttempts& after) {
-  auto write = base::DurableWrite::kRefundOutcome;
+  auto write = crash::DurableWrite::kRefundOutcome;
   postgres::Batch writes = transaction.batch();
   for (size_t i = 0; i < after.size(); ++i) {
     const RefundAttempt& attempt = after[i];
     if (i < before.size() && attempt == before[i]) continue;
-    if (attempt.status == AttemptStatus::kRequested) write = base::DurableWrite::kRefundAttempt;
+    if (attempt.status == AttemptStatus::kRequested) write = crash::DurableWrite::kRefundAttempt;
     writes.add(kWriteAttempt,
                {order_id, i, attempt.attempt_id, attempt.refund_id, attempt.amount_minor,
                 attempt.replaced, attempt.assigned_refund_id, status_name_of(attempt),
@@ -88,7 +88,7 @@ absl::Status commit_attempts(postgres::Transaction& transaction, const std::stri
 
 absl::StatusOr<RefundState> Refunds::sync(const std::string& order_id, RefundAttempts requested,
                                           base::Deadline deadline) {
-  if (!base::parse_order_id(order_id)) return absl::InvalidArgumentError("malformed order id");
+  if (!ids::parse_order_id(order_id)) return absl::InvalidArgumentError("malformed order id");
   BOOKSTORE_RETURN_IF_ERROR(validate_attempts(requested));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool_.query(kReadCommittedPayment, {order_id}, deadline));

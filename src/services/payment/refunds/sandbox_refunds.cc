@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/status.h"
+#include "ids/ids.h"
 #include "payment/calls.h"
 #include "payment/refunds/refund_ledger.h"
 #include "postgres/decode.h"
@@ -84,7 +84,7 @@ ProviderDispute sandbox_dispute_in(const postgres::Row& row) {
 // A payment whose capture is locked.
 struct LockedCapture {
   PaymentReference payment;
-  base::Money captured;  // 0 if nothing was captured.
+  money::Money captured;  // 0 if nothing was captured.
   int64_t left_minor = 0;
   bool held = false;
   bool disputed = false;
@@ -237,7 +237,7 @@ absl::StatusOr<RefundResponse> SandboxRefunds::insert(const NewRefund& refund, b
   const std::string& key = refund.attempt_id;
   const std::string request =
       absl::StrCat("refund ", refund.payment.order_id, " ", refund.amount_minor);
-  const std::string ulid = base::make_ulid(pool_.clock(), random_);
+  const std::string ulid = ids::make_ulid(pool_.clock(), random_);
   RefundResponse response;
   const auto work = [&](postgres::Transaction& transaction) -> absl::Status {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto locked,
@@ -271,7 +271,7 @@ absl::StatusOr<RefundResponse> SandboxRefunds::insert(const NewRefund& refund, b
 
 absl::Status SandboxRefunds::simulate(const std::string& order_id, SandboxEvent event,
                                       int64_t amount_minor, base::Deadline deadline) {
-  const std::string ulid = base::make_ulid(pool_.clock(), random_);
+  const std::string ulid = ids::make_ulid(pool_.clock(), random_);
   return postgres::in_transaction(
       pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         BOOKSTORE_ASSIGN_OR_RETURN(const auto locked, lock_capture(transaction, order_id));

@@ -2,9 +2,9 @@
 
 #include <vector>
 
-#include "crash/crash_point.h"
 #include "base/status.h"
 #include "contracts/methods.h"
+#include "crash/crash_point.h"
 #include "participant/result.h"
 #include "payment/calls.h"
 #include "payment/intents/intent_operations.h"

@@ -46,10 +46,10 @@ absl::StatusOr<Request> create_request(const NewPaymentIntent& intent, const std
                                        const std::string& key) {
   BOOKSTORE_RETURN_IF_ERROR(check_id(intent.payment_method_id, "pm_"));
   BOOKSTORE_RETURN_IF_ERROR(check_idempotency_key(key));
-  const base::Money& amount = intent.amount;
+  const money::Money& amount = intent.amount;
   const auto limits = shop::charge_limits(shop::PaymentProvider::kStripeLive, amount.currency);
   if (!limits || amount.minor < limits->min_minor || amount.minor > limits->max_minor)
-    return absl::InvalidArgumentError("Stripe cannot charge " + base::format_money(amount));
+    return absl::InvalidArgumentError("Stripe cannot charge " + money::format_money(amount));
   std::string form;
   add_parameter(form, "amount", std::to_string(amount.minor));
   add_parameter(form, "currency", absl::AsciiStrToLower(amount.currency));

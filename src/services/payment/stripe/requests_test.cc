@@ -5,7 +5,7 @@
 namespace bookstore::payment::stripe {
 namespace {
 
-absl::StatusOr<Request> create_request_for(base::Money amount) {
+absl::StatusOr<Request> create_request_for(money::Money amount) {
   return create_request({"ord_1", std::move(amount), "pm_1", "\xfe\x01"}, "a&b=c", "ord_1:create");
 }
 
@@ -22,8 +22,8 @@ TEST(StripeRequests, CreateSendsMinorUnitsUnchangedAndDoesNotConfirm) {
 
 TEST(StripeRequests, CreateRefusesUnlistedCurrencyAndAmountOutsideTheLimits) {
   EXPECT_TRUE(create_request_for({"EUR", 50}).ok());
-  for (const base::Money& amount : {base::Money{"ISK", 4354}, {"EUR", 49}, {"EUR", 100'000'000}})
-    EXPECT_FALSE(create_request_for(amount).ok()) << base::format_money(amount);
+  for (const money::Money& amount : {money::Money{"ISK", 4354}, {"EUR", 49}, {"EUR", 100'000'000}})
+    EXPECT_FALSE(create_request_for(amount).ok()) << money::format_money(amount);
 }
 
 TEST(StripeRequests, MalformedIdOrKeyIsNeverSent) {

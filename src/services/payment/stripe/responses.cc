@@ -7,8 +7,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/status.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "payment/stripe/requests.h"
 
@@ -144,7 +144,7 @@ absl::StatusOr<PaymentIntent> intent_of(const json::Value& value, bool live) {
 std::string order_id_of(const json::Value& intent, std::string_view shop_id) {
   const json::Value& metadata = member_of(intent, "metadata");
   const std::string order_id = string_of(metadata, "order_id");
-  return string_of(metadata, "shop") == shop_id && base::parse_order_id(order_id) ? order_id : "";
+  return string_of(metadata, "shop") == shop_id && ids::parse_order_id(order_id) ? order_id : "";
 }
 
 absl::StatusOr<json::Value> parse_list(std::string_view body) {

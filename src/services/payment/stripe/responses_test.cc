@@ -34,7 +34,7 @@ absl::StatusOr<PaymentIntent> parse_with(const json::Object& changes) {
 TEST(StripeResponses, HoldHasItsAmountCurrencyAndPaymentMethod) {
   const PaymentIntent intent = parse_with({{"amount_capturable", 3000}}).value();
   EXPECT_EQ(intent.status, IntentStatus::kRequiresCapture);
-  EXPECT_EQ(intent.amount, (base::Money{"EUR", 3233}));
+  EXPECT_EQ(intent.amount, (money::Money{"EUR", 3233}));
   EXPECT_EQ(intent.capturable_minor, 3000);
   EXPECT_EQ(intent.payment_method_id, "pm_1");
   EXPECT_EQ(intent.client_secret, "pi_1_secret_2");

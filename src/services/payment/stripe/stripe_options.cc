@@ -2,8 +2,8 @@
 
 #include "absl/strings/ascii.h"
 #include "base/status.h"
-#include "keys/platform_key.h"
 #include "http/public_url.h"
+#include "keys/platform_key.h"
 
 namespace bookstore::payment::stripe {
 namespace {
@@ -35,7 +35,7 @@ absl::StatusOr<std::optional<Config>> read_config(const process::Options& option
   }
   if (secret_key_file.empty())
     return absl::InvalidArgumentError("--payment-provider stripe needs --stripe-secret-key-file");
-  BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret text, crypto::read_key_text(secret_key_file));
+  BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret text, keys::read_key_text(secret_key_file));
   const std::string_view key =
       base::view(absl::StripAsciiWhitespace(base::absl_view(text.reveal())));
   const auto mode = shop::provider_of_stripe_key(key);

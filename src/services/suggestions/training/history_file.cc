@@ -11,8 +11,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "base/clock.h"
-#include "ids/ids.h"
 #include "base/status.h"
+#include "ids/ids.h"
 #include "suggestions/ranking/demand.h"
 
 namespace bookstore::suggestions {
@@ -72,7 +72,7 @@ absl::StatusOr<std::vector<std::string>> read_book_ids(const FileRow& row, size_
   std::vector<std::string> ids = split_field(row, column, ' ');
   if (ids.empty()) return row.error(column, "must name at least one book");
   for (const std::string& id : ids) {
-    if (!base::valid_book_id(id)) return row.error(column, kBadBookId);
+    if (!ids::valid_book_id(id)) return row.error(column, kBadBookId);
     if (catalogue != nullptr && !catalogue->has_book(id))
       return row.error(column, "names a book that is not in the file of books; add it there");
   }
@@ -112,7 +112,7 @@ absl::Status read_books(const learning::DataFile& file, HistoryBuilder& builder)
   const auto subjects = file.find_column({"subjects"});
   const auto description = file.find_column({"description"});
   return file.for_each_row([&](const FileRow& row) {
-    if (!base::valid_book_id(row.text(id))) return row.error(id, kBadBookId);
+    if (!ids::valid_book_id(row.text(id))) return row.error(id, kBadBookId);
     const bool added = builder.add_book(
         {std::string(row.text(id)), std::string(row.text(title)), split_field(row, authors, ';'),
          split_field(row, subjects, ';'), description ? std::string(row.text(*description)) : ""});

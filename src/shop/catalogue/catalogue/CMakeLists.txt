@@ -3,13 +3,13 @@
 bookstore_library(NAME catalogue_core LAYER 1
   HDRS book.h book_names.h import/book_validation.h import/book_row.h import/book_source.h import/import_report.h import/offer_match.h search/browse_request.h search/filters.h search/rank_fusion.h isbn.h import/book_merge.h language.h search/number_words.h price.h import/printable.h search/search_cursor.h search/spelling.h import/text_encoding.h search/text_match.h series.h search/series_match.h search/trade_numbers.h
   SRCS search/browse_request.cc search/rank_fusion.cc isbn.cc import/book_merge.cc import/offer_match.cc import/book_validation.cc language.cc search/number_words.cc price.cc import/printable.cc search/search_cursor.cc search/spelling.cc import/text_encoding.cc search/text_match.cc series.cc search/series_match.cc search/trade_numbers.cc
-  DEPS base i18n
+  DEPS base i18n ids money
   EXTERNAL absl)
 
 bookstore_library(NAME catalogue_onix LAYER 2
   HDRS onix/description.h onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/supply.h
   SRCS onix/description.cc onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/supply.cc
-  DEPS base catalogue_core markup)
+  DEPS base catalogue_core markup money)
 bookstore_test(NAME catalogue_onix_test LABELS fast pure DEPS catalogue_onix
   SRCS onix/onix_source_test.cc onix/product_test.cc onix/supply_test.cc)
 
@@ -23,15 +23,15 @@ bookstore_library(NAME catalogue_tables LAYER 3
   SRCS tables/cells.cc tables/columns.cc tables/export_format.cc tables/layouts.cc tables/people.cc tables/row.cc
        tables/row_details.cc tables/row_identity.cc tables/row_offer.cc tables/table.cc tables/table_source.cc
        "${CMAKE_CURRENT_BINARY_DIR}/layouts_document.cc" "${CMAKE_CURRENT_BINARY_DIR}/sample_table.cc"
-  DEPS base catalogue_core json markup spreadsheet
+  DEPS base catalogue_core ids json markup money spreadsheet
   EXTERNAL absl)
-bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_tables spreadsheet_test_workbook EXTERNAL rapidcheck
+bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_tables ids spreadsheet_test_workbook EXTERNAL rapidcheck
   SRCS tables/bookseller_files_test.cc tables/columns_test.cc tables/layouts_test.cc tables/people_test.cc tables/row_test.cc)
 
 bookstore_library(NAME catalogue LAYER 3
   HDRS book_edit.h exclusions.h revision_blocks.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
   SRCS book_edit.cc exclusions.cc revision_blocks.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
-  DEPS base catalogue_core postgres)
+  DEPS base catalogue_core money postgres)
 
 bookstore_library(NAME catalogue_files LAYER 4
   HDRS files/export.h files/file_kind.h files/import_file.h files/report_json.h
@@ -44,5 +44,5 @@ bookstore_test(NAME catalogue_core_test LABELS fast pure DEPS catalogue_core EXT
 bookstore_test(NAME catalogue_test LABELS fast database DEPS catalogue inventory postgres_test_database
   SRCS search/facet_counts_test.cc search/keyword_search_test.cc store_test.cc trade_fields_test.cc)
 bookstore_test(NAME catalogue_files_test LABELS fast database
-  DEPS catalogue_files inventory postgres_test_database EXTERNAL rapidcheck
+  DEPS catalogue_files ids inventory postgres_test_database EXTERNAL rapidcheck
   SRCS files/file_kind_test.cc files/import_file_test.cc files/offers_and_export_test.cc)

@@ -72,7 +72,7 @@ struct Book {
   std::string language;              // Result of language_code(); "und" if unknown.
   std::vector<std::string> subjects;
   std::string description;  // Paragraphs are separated by line breaks.
-  base::Money price;
+  money::Money price;
   int64_t initial_stock = 0;        // Copies at the first import, not the current level.
   std::optional<CoverImage> cover;  // If absent, the web pages draw a placeholder.
   std::string subtitle = {};

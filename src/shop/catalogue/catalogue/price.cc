@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "money/currency.h"
 #include "base/text/clean_text.h"
+#include "money/currency.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -51,7 +51,7 @@ std::string to_upper(std::string_view text) {
 std::string_view currencies_of(const std::string& text, const std::string& code) {
   for (const CurrencySymbol& symbol : kCurrencySymbols)
     if (symbol.symbol == text) return symbol.currencies;
-  return base::currency_decimals(code) ? std::string_view(code) : std::string_view();
+  return money::currency_decimals(code) ? std::string_view(code) : std::string_view();
 }
 
 std::string trimmed(std::string_view text) {
@@ -124,8 +124,8 @@ std::optional<std::string> read_currency(std::string_view text) {
   return std::string(currencies);
 }
 
-std::variant<base::Money, std::string> read_price(std::string_view text,
-                                                  std::string_view currency) {
+std::variant<money::Money, std::string> read_price(std::string_view text,
+                                                   std::string_view currency) {
   std::string cleaned = base::clean_code(text);
   replace_all(cleaned, "’", "'");
   const auto first = std::find_if(cleaned.begin(), cleaned.end(), base::is_digit);
@@ -152,7 +152,7 @@ std::variant<base::Money, std::string> read_price(std::string_view text,
     return "has no currency; add one to the row, or set it for the whole file "
            "(--currency EUR, or the currency field in the console)";
 
-  const auto decimals = static_cast<size_t>(base::currency_decimals(code).value_or(2));
+  const auto decimals = static_cast<size_t>(money::currency_decimals(code).value_or(2));
   auto read = read_number({first, last}, static_cast<int>(decimals));
   if (auto* error = std::get_if<std::string>(&read)) return std::move(*error);
   Number& number = std::get<Number>(read);
@@ -161,7 +161,7 @@ std::variant<base::Money, std::string> read_price(std::string_view text,
   if (number.fraction.size() > decimals)
     return "has too many decimals; " + code + " allows " + std::to_string(decimals);
   number.fraction.resize(decimals, '0');
-  return base::Money{code, std::stoll(number.whole + number.fraction)};
+  return money::Money{code, std::stoll(number.whole + number.fraction)};
 }
 
 }  // namespace bookstore::catalogue

@@ -21,6 +21,7 @@ std::optional<std::string> read_currency(std::string_view text);
 // `currency` is the expected ISO 4217 code; if it is empty, `text` must specify the currency.
 // Returns an error message for the bookseller if the price is invalid or ambiguous ("12.500"). The
 // caller checks the range, including kPriceMinorMax.
-std::variant<base::Money, std::string> read_price(std::string_view text, std::string_view currency);
+std::variant<money::Money, std::string> read_price(std::string_view text,
+                                                   std::string_view currency);
 
 }  // namespace bookstore::catalogue

@@ -8,7 +8,7 @@ namespace {
 
 int64_t minor(std::string_view text, std::string_view currency = "EUR") {
   const auto price = read_price(text, currency);
-  const auto* money = std::get_if<base::Money>(&price);
+  const auto* money = std::get_if<money::Money>(&price);
   return money == nullptr ? -1 : money->minor;
 }
 
@@ -41,8 +41,8 @@ TEST(Price, RejectsAmbiguousAndMalformedPrices) {
 }
 
 TEST(Price, ParsesCurrencyFromPriceText) {
-  EXPECT_EQ(std::get<base::Money>(read_price("£ 9.99", "")), (base::Money{"GBP", 999}));
-  EXPECT_EQ(std::get<base::Money>(read_price("249 Kč", "")), (base::Money{"CZK", 24'900}));
+  EXPECT_EQ(std::get<money::Money>(read_price("£ 9.99", "")), (money::Money{"GBP", 999}));
+  EXPECT_EQ(std::get<money::Money>(read_price("249 Kč", "")), (money::Money{"CZK", 24'900}));
   EXPECT_EQ(minor("$9.99", "CAD"), 999);
   EXPECT_EQ(minor("$9.99", ""), -1);
   EXPECT_EQ(minor("9.99", ""), -1);

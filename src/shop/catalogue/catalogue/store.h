@@ -12,6 +12,7 @@
 #include "base/deadline.h"
 #include "catalogue/book.h"
 #include "catalogue/search/browse_request.h"
+#include "money/money.h"
 #include "postgres/pool.h"
 
 namespace bookstore::catalogue {
@@ -32,7 +33,7 @@ void sort_books(std::vector<ListedBook>& books, Sort sort);
 // The data of a book that checkout needs for pricing.
 struct Price {
   std::string title;
-  base::Money price;
+  money::Money price;
   std::optional<int64_t> available;  // Unreserved copies; nullopt without a stock row.
   Condition condition = Condition::kNew;
   Binding binding = Binding::kUnknown;

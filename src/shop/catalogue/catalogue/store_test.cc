@@ -217,7 +217,7 @@ TEST_F(CatalogueStore, PriceLookupOmitsUnknownBooks) {
   const auto prices = Store::read_prices((*results)[at]).value();
   ASSERT_EQ(prices.size(), 2u);
   EXPECT_EQ(prices.at("a").title, "A");
-  EXPECT_EQ(prices.at("b").price, (base::Money{"EUR", 1000}));
+  EXPECT_EQ(prices.at("b").price, (money::Money{"EUR", 1000}));
 }
 
 TEST_F(CatalogueStore, UpsertNotifiesListenersOnlyOnChange) {

@@ -12,13 +12,13 @@ bookstore_library(NAME documents_core LAYER 3
   HDRS example.h formats.h mail.h packing.h receipt.h shop.h templates.h variables.h
   SRCS example.cc formats.cc mail.cc packing.cc receipt.cc templates.cc variables.cc
        "${CMAKE_CURRENT_BINARY_DIR}/default_files.cc"
-  DEPS base checkout_core fulfilment_core i18n json orders_core shop_core
+  DEPS base checkout_core fulfilment_core i18n json money orders_core shop_core
   EXTERNAL absl mustache)
 
 bookstore_library(NAME documents LAYER 5
   HDRS packing_store.h sales_export.h
   SRCS packing_store.cc sales_export.cc
-  DEPS base catalogue_tables documents_core fulfilment fulfilment_core orders postgres
+  DEPS base catalogue_tables documents_core fulfilment fulfilment_core ids money orders postgres
   EXTERNAL absl)
 
 bookstore_test(NAME documents_core_test LABELS fast pure DEPS documents_core

@@ -39,10 +39,10 @@ std::string Formats::number(std::string digits) const {
   return digits;
 }
 
-std::string Formats::money(const base::Money& amount) const {
+std::string Formats::money(const money::Money& amount) const {
   return templates_.render(
       "format.money", language_,
-      {{"amount", number(base::format_amount(amount))}, {"currency", amount.currency}});
+      {{"amount", number(money::format_amount(amount))}, {"currency", amount.currency}});
 }
 
 std::string Formats::percent(int32_t basis_points) const {

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "base/clock.h"
-#include "money/money.h"
 #include "documents/shop.h"
+#include "money/money.h"
 
 namespace bookstore::documents {
 
@@ -21,7 +21,7 @@ class Formats {
   std::string text(std::string_view key) const { return templates_.text(language_, key); }
 
   // Requires an amount that is not negative.
-  std::string money(const base::Money& amount) const;
+  std::string money(const money::Money& amount) const;
   std::string percent(int32_t basis_points) const;
   // Returns the date in UTC.
   std::string date(base::WallMs time_ms) const;

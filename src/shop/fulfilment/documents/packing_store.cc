@@ -50,15 +50,15 @@ constexpr postgres::Statement kTasks{R"(
 
 }  // namespace
 
-absl::StatusOr<std::vector<base::OrderId>> list_orders_to_pack(postgres::Pool& pool,
-                                                               const std::string& after,
-                                                               size_t limit,
-                                                               base::Deadline deadline) {
-  return postgres::all<base::OrderId>(pool.query(kToPack, {after, limit}, deadline));
+absl::StatusOr<std::vector<ids::OrderId>> list_orders_to_pack(postgres::Pool& pool,
+                                                              const std::string& after,
+                                                              size_t limit,
+                                                              base::Deadline deadline) {
+  return postgres::all<ids::OrderId>(pool.query(kToPack, {after, limit}, deadline));
 }
 
 absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
-                                     const std::vector<base::OrderId>& order_ids,
+                                     const std::vector<ids::OrderId>& order_ids,
                                      base::Deadline deadline) {
   Packing packing;
   if (order_ids.empty()) return packing;

@@ -6,8 +6,8 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "ids/ids.h"
 #include "documents/packing.h"
+#include "ids/ids.h"
 #include "postgres/pool.h"
 
 // Reads what waits for the owner. All functions block and are thread-safe.
@@ -15,14 +15,14 @@ namespace bookstore::documents {
 
 // Returns at most `limit` completed orders with copies to ship: express orders first, then the
 // oldest. `after` is the last id of the previous page, or empty.
-absl::StatusOr<std::vector<base::OrderId>> list_orders_to_pack(postgres::Pool& pool,
-                                                               const std::string& after,
-                                                               size_t limit,
-                                                               base::Deadline deadline);
+absl::StatusOr<std::vector<ids::OrderId>> list_orders_to_pack(postgres::Pool& pool,
+                                                              const std::string& after,
+                                                              size_t limit,
+                                                              base::Deadline deadline);
 
 // Reads the orders as fulfilment::read_records() does, with the ISBNs from the current catalogue.
 absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
-                                     const std::vector<base::OrderId>& order_ids,
+                                     const std::vector<ids::OrderId>& order_ids,
                                      base::Deadline deadline);
 
 inline constexpr int64_t kTaskCountMax = 10'000;

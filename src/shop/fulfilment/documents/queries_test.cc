@@ -62,7 +62,7 @@ class OwnerQueries : public orders::OrdersStore {
     Ids ids;
     const auto found = list_orders_to_pack(pool_, after, limit, deadline());
     EXPECT_TRUE(found.ok()) << found.status();
-    for (const base::OrderId& id : found.value_or(std::vector<base::OrderId>()))
+    for (const ids::OrderId& id : found.value_or(std::vector<ids::OrderId>()))
       ids.push_back(id.value);
     return ids;
   }

@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "money/money.h"
 #include "base/status.h"
 #include "catalogue/tables/cells.h"
 #include "documents/formats.h"
+#include "money/money.h"
 #include "orders/rows.h"
 #include "postgres/decode.h"
 
@@ -66,7 +66,7 @@ std::string sales_record(const postgres::Row& row) {
   };
   // Amounts bypass the protection against formulas, which would turn a negative one into text.
   const auto amount = [&](int64_t minor) {
-    return base::format_amount({row.text("currency"), minor});
+    return money::format_amount({row.text("currency"), minor});
   };
   const auto rate = row.maybe_int64("rate");
   const int64_t gross_minor = row.int64("gross"), tax_minor = row.int64("tax");

@@ -1,13 +1,13 @@
 bookstore_library(NAME fulfilment_core LAYER 2
   HDRS balance.h plan.h provider_state.h record.h record_json.h
   SRCS balance.cc plan.cc provider_state.cc record_json.cc
-  DEPS base json orders_core shop_core
+  DEPS base ids json money orders_core shop_core
   EXTERNAL absl)
 
 bookstore_library(NAME fulfilment LAYER 4
   HDRS refund_sync.h rows.h store.h
   SRCS command.cc read.cc refund_sync.cc store.cc
-  DEPS base fulfilment_core json orders postgres
+  DEPS base crash fulfilment_core json orders postgres
   EXTERNAL absl)
 
 bookstore_test(NAME fulfilment_core_test LABELS fast pure DEPS fulfilment_core SRCS plan_test.cc)

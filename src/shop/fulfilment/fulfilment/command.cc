@@ -1,5 +1,5 @@
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "fulfilment/balance.h"
 #include "fulfilment/record_json.h"
 #include "fulfilment/rows.h"

@@ -83,9 +83,9 @@ MaybeRejection take_amount(const orders::Order& order, const Balance& balance, i
   for (const LineBalance& line : balance.lines) before.push_back(line.delivery_left);
   std::vector<shop::Part> after = before;
   if (!shop::refund_amount(after, amount_minor)) {
-    const base::Money left{order.total.currency, balance.refundable.gross_minor};
+    const money::Money left{order.total.currency, balance.refundable.gross_minor};
     return invalid_field("/amount", "too_large",
-                         "At most " + base::format_money(left) + " can still be refunded.");
+                         "At most " + money::format_money(left) + " can still be refunded.");
   }
   const auto taken = [&](size_t i) {
     return shop::Part{before[i].gross_minor - after[i].gross_minor,
@@ -130,7 +130,7 @@ MaybeRejection check_assignment(const Record& record, const std::string& provide
   if (found->amount_minor == amount_minor) return std::nullopt;
   return invalid_field("/provider_refund_id", "amount_differs",
                        "The provider's refund has another amount: " +
-                           base::format_money({record.order.total.currency, found->amount_minor}) +
+                           money::format_money({record.order.total.currency, found->amount_minor}) +
                            ".");
 }
 

@@ -191,11 +191,11 @@ absl::StatusOr<Record> record_of(std::span<const postgres::Result> results) {
   return only_record(records_of(results));
 }
 
-absl::StatusOr<Records> read_records(postgres::Pool& pool, std::span<const base::OrderId> order_ids,
+absl::StatusOr<Records> read_records(postgres::Pool& pool, std::span<const ids::OrderId> order_ids,
                                      base::Deadline deadline) {
   BOOKSTORE_CHECK(order_ids.size() <= kReadRecordsMax, order_ids.size(), " orders");
   std::vector<std::string> ids;
-  for (const base::OrderId& id : order_ids) ids.push_back(id.value);
+  for (const ids::OrderId& id : order_ids) ids.push_back(id.value);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(
       auto transaction,
@@ -210,17 +210,17 @@ absl::StatusOr<Records> read_records(postgres::Pool& pool, std::span<const base:
   return records;
 }
 
-absl::StatusOr<Record> read_record(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<Record> read_record(postgres::Pool& pool, const ids::OrderId& order_id,
                                    base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto records, read_records(pool, {&order_id, 1}, deadline));
   return only_record(std::move(records));
 }
 
-absl::StatusOr<base::OrderId> order_of_refund(postgres::Pool& pool, const std::string& refund_id,
-                                              base::Deadline deadline) {
+absl::StatusOr<ids::OrderId> order_of_refund(postgres::Pool& pool, const std::string& refund_id,
+                                             base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kOrderOfRefund, {refund_id}, deadline));
   if (rows.empty()) return absl::NotFoundError("no such refund");
-  return postgres::one<base::OrderId>(rows);
+  return postgres::one<ids::OrderId>(rows);
 }
 
 }  // namespace bookstore::fulfilment

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "fulfilment/balance.h"
 #include "fulfilment/rows.h"
 #include "postgres/decode.h"
@@ -128,7 +128,7 @@ absl::StatusOr<Record> apply_provider_state(postgres::Pool& pool, const Record& 
     for (const Dispute& dispute : changes.disputes) store_dispute(change, dispute);
     return std::nullopt;
   };
-  const Command command{base::DurableWrite::kRefundStatus, record.order.id, record.order.revision};
+  const Command command{crash::DurableWrite::kRefundStatus, record.order.id, record.order.revision};
   BOOKSTORE_ASSIGN_OR_RETURN(Outcome outcome, run_command(pool, command, deadline, store));
   if (outcome.rejection) return absl::AbortedError("the order changed during the sync");
   return std::move(outcome.record);

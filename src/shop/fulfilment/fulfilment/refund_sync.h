@@ -20,7 +20,7 @@ absl::Status request_sync_of_payment(postgres::Pool& pool, const std::string& in
                                      base::Deadline deadline);
 
 struct SyncLease {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int64_t tries = 0;  // Syncs since the last request for one.
   std::string until;  // The database's text for the end of the lease, which identifies it.
 };

@@ -35,8 +35,8 @@ struct Change {
 };
 
 struct Command {
-  base::DurableWrite write;
-  base::OrderId order_id;
+  crash::DurableWrite write;
+  ids::OrderId order_id;
   std::optional<int64_t> version = {};  // Unset accepts any version.
   // If set, looks up `key` with the parameters (order id, key, request). Returns `id` and `same`.
   const postgres::Statement* find_key = nullptr;

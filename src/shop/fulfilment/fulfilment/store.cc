@@ -9,7 +9,7 @@
 namespace bookstore::fulfilment {
 namespace {
 
-using base::DurableWrite;
+using crash::DurableWrite;
 using postgres::Bytes;
 using postgres::Statement;
 
@@ -45,7 +45,7 @@ constexpr Statement kCloseWithdrawal{
 
 std::string new_id(const char* prefix, const base::Clock& clock) {
   base::SystemRandom random;
-  return prefix + base::make_ulid(clock, random);
+  return prefix + ids::make_ulid(clock, random);
 }
 
 // Names the refund's newest attempt if it is new, and requests a sync of the order.
@@ -171,7 +171,7 @@ absl::StatusOr<Outcome> act_on_refund(postgres::Pool& pool, const Target& target
   });
 }
 
-absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const ids::OrderId& order_id,
                                         base::Deadline deadline) {
   const Command command{DurableWrite::kRefund, order_id};
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
@@ -189,7 +189,7 @@ absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const base::OrderI
   });
 }
 
-absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const ids::OrderId& order_id,
                                            const std::string& note, base::Deadline deadline) {
   const Command command{DurableWrite::kWithdrawal, order_id};
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {

@@ -20,7 +20,7 @@ inline constexpr size_t kReadRecordsMax = 100;
 
 // Reads an order in any state from one snapshot. Returns NotFound if it does not exist, and
 // DataLoss if it is damaged.
-absl::StatusOr<Record> read_record(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<Record> read_record(postgres::Pool& pool, const ids::OrderId& order_id,
                                    base::Deadline deadline);
 struct Records {
   std::vector<Record> readable;
@@ -29,11 +29,11 @@ struct Records {
 
 // Reads distinct orders from one snapshot, in the order of `order_ids`, and omits those that do not
 // exist. CHECK-fails for more than kReadRecordsMax ids.
-absl::StatusOr<Records> read_records(postgres::Pool& pool, std::span<const base::OrderId> order_ids,
+absl::StatusOr<Records> read_records(postgres::Pool& pool, std::span<const ids::OrderId> order_ids,
                                      base::Deadline deadline);
 // Returns the order that a refund belongs to, or NotFound.
-absl::StatusOr<base::OrderId> order_of_refund(postgres::Pool& pool, const std::string& refund_id,
-                                              base::Deadline deadline);
+absl::StatusOr<ids::OrderId> order_of_refund(postgres::Pool& pool, const std::string& refund_id,
+                                             base::Deadline deadline);
 
 // Each command below is one transaction under the order's row lock. It increments the order's
 // version and records a change (orders.record_change). It rejects an order that does not exist
@@ -48,7 +48,7 @@ struct Outcome {
 
 // An order and the version that the operator has seen. Any other version is `stale_version`.
 struct Target {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int64_t version = 0;
 };
 
@@ -72,11 +72,11 @@ absl::StatusOr<Outcome> close_withdrawal(postgres::Pool& pool, const Target& tar
 
 // Refunds all that is left and restocks it (B7). Succeeds without a change if the order's status is
 // already Status::kCanceled. Rejections: too_late_to_cancel, order_disputed, action_refused.
-absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const ids::OrderId& order_id,
                                         base::Deadline deadline);
 // Succeeds without a change if the order already has a withdrawal. Rejects with action_refused if
 // no shipped copy is left to return. The caller validates `note`.
-absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const ids::OrderId& order_id,
                                            const std::string& note, base::Deadline deadline);
 
 }  // namespace bookstore::fulfilment

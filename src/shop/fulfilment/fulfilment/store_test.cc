@@ -38,8 +38,8 @@ class FulfilmentStore : public orders::OrdersStore {
     return outcome->rejection ? std::string(outcome->rejection->problem) : "ok";
   }
 
-  base::OrderId completed_order() {
-    const base::OrderId id = submitting().order_id;
+  ids::OrderId completed_order() {
+    const ids::OrderId id = submitting().order_id;
     const orders::Transition completed{id, orders::State::kCompleted, "", 1};
     EXPECT_TRUE(store_->project({&completed, 1}, deadline()).ok());
     return id;
@@ -60,11 +60,11 @@ class FulfilmentStore : public orders::OrdersStore {
     return lease_due_syncs(pool(), 10, lease_ms, deadline()).value();
   }
 
-  base::OrderId id_;
+  ids::OrderId id_;
 };
 
 TEST_F(FulfilmentStore, RecordsAreReadInTheRequestedOrderInAnyState) {
-  const base::OrderId ids[] = {submitting().order_id, {"ord_missing"}, id_};
+  const ids::OrderId ids[] = {submitting().order_id, {"ord_missing"}, id_};
   const auto records = read_records(pool(), ids, deadline()).value().readable;
   ASSERT_EQ(records.size(), 2);
   EXPECT_EQ(records[0].order.state, orders::State::kSubmitting);

@@ -3,13 +3,13 @@
 bookstore_library(NAME outbox_core LAYER 3
   HDRS message.h mime.h retry_policy.h webhook.h
   SRCS mime.cc retry_policy.cc webhook.cc
-  DEPS base covers_core crypto http_user_agent
+  DEPS base covers_core crypto http_user_agent ids keys
   EXTERNAL absl)
 
 bookstore_library(NAME outbox LAYER 4
   HDRS change_feed.h order_link.h queue.h relay.h retention.h rows.h sender.h smtp_server.h store.h transport.h
   SRCS change_feed.cc queue.cc relay.cc retention.cc sender.cc store.cc transport.cc
-  DEPS base crypto http_user_agent outbox_core postgres telemetry
+  DEPS base crash crypto http_user_agent ids keys outbox_core postgres telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME outbox_core_test LABELS fast pure DEPS outbox_core

@@ -35,7 +35,7 @@ inline constexpr auto kChangeTypes = std::to_array<std::string_view>(
 struct Message {
   int64_t id = 0;
   int64_t destination_id = kSmtpDestination;
-  base::OrderId order_id;
+  ids::OrderId order_id;
   std::string kind;       // Of an e-mail (documents/mail.h), or the type of a webhook's change.
   std::string reference;  // The id of the shipment, refund or change. May be empty.
   std::string body;       // Empty for an e-mail.

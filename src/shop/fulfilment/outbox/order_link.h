@@ -10,7 +10,7 @@ namespace bookstore::outbox {
 // Queues an `order_link` e-mail to the address of the order. The link is created when the e-mail is
 // sent, so no token is stored. Queues at most one e-mail per order in each five-minute period, and
 // none while another is pending. Blocks on the database. Thread-safe.
-absl::Status queue_order_link(postgres::Pool& pool, const base::OrderId& order_id,
+absl::Status queue_order_link(postgres::Pool& pool, const ids::OrderId& order_id,
                               base::Deadline deadline);
 
 }  // namespace bookstore::outbox

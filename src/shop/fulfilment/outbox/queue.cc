@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "outbox/rows.h"
 #include "postgres/decode.h"
 

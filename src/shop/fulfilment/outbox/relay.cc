@@ -25,7 +25,7 @@ constexpr base::DurationMs kRelayLogIntervalMs = 60'000;
 }  // namespace
 
 Relay::Relay(const std::string& conninfo, SmtpServer smtp, MailComposer compose,
-             const crypto::KeyRing& platform_key, const base::Clock& clock)
+             const keys::KeyRing& platform_key, const base::Clock& clock)
     : pool_({conninfo, kRelayConnections}, clock),
       context_{pool_, platform_key, std::move(smtp), std::move(compose)} {
   task_.start({.thread_name = "outbox"}, [this](std::stop_token stop) {

@@ -18,7 +18,7 @@ class Relay {
   // Starts the thread. `platform_key`, `clock` and everything that `compose` uses must outlive this
   // object.
   Relay(const std::string& conninfo, SmtpServer smtp, MailComposer compose,
-        const crypto::KeyRing& platform_key, const base::Clock& clock);
+        const keys::KeyRing& platform_key, const base::Clock& clock);
   // Aborts messages that are being sent within about three seconds. They remain pending.
   ~Relay();
 

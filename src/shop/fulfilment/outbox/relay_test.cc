@@ -49,7 +49,7 @@ class OutboxRelay : public OutboxTest {
 
   const base::SystemClock system_clock_;
   base::SystemRandom system_random_;
-  crypto::KeyRing ring_{crypto::PlatformKey(crypto::Secret(std::string(32, 'k'))), system_clock_};
+  keys::KeyRing ring_{keys::PlatformKey(crypto::Secret(std::string(32, 'k'))), system_clock_};
   std::atomic<int> requests_ = 0;
   std::mutex mutex_;
   http::Router router_;
@@ -87,7 +87,7 @@ TEST_F(OutboxRelay, SecretSurvivesRotationAndRetirement) {
   add_endpoint(origin_ + "/ok");
   ASSERT_TRUE(key_.add_version(crypto::Secret(std::string(32, '2')), 0).ok());
   const auto relay = start();
-  ASSERT_TRUE(ring_.replace(*crypto::PlatformKey::parse(key_.to_text().reveal())).ok());
+  ASSERT_TRUE(ring_.replace(*keys::PlatformKey::parse(key_.to_text().reveal())).ok());
   const auto sealed = [] { return list_endpoints(pool(), deadline())->at(0).secret; };
   wait_until([&] { return sealed().key_version == 2; });
   ASSERT_TRUE(key_.retire(1, 1).ok());

@@ -1,7 +1,7 @@
 #include "outbox/sender.h"
 
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "outbox/webhook.h"
 #include "telemetry/throttle.h"
 

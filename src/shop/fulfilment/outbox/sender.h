@@ -24,7 +24,7 @@ struct SenderContext {
   };
 
   postgres::Pool& pool;
-  const crypto::KeyRing& platform_key;
+  const keys::KeyRing& platform_key;
   SmtpServer smtp;
   MailComposer compose;
   std::array<Counts, kChannels.size()> counts = {};

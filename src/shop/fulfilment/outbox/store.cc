@@ -124,7 +124,7 @@ absl::StatusOr<size_t> retry_failed_messages(postgres::Pool& pool, base::Deadlin
       run_locked(pool, kRetryMessages, {std::nullopt, kRetryBatchMessages}, deadline));
 }
 
-absl::Status queue_order_link(postgres::Pool& pool, const base::OrderId& order_id,
+absl::Status queue_order_link(postgres::Pool& pool, const ids::OrderId& order_id,
                               base::Deadline deadline) {
   return pool.query(kQueueOrderLink, {order_id.value}, deadline).status();
 }

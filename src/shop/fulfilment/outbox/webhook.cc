@@ -11,8 +11,8 @@
 namespace bookstore::outbox {
 namespace {
 
-crypto::Secret sealing_key(const crypto::PlatformKey::Version& version) {
-  return crypto::derive_key(version.key, "webhook secret sealing");
+crypto::Secret sealing_key(const keys::PlatformKey::Version& version) {
+  return keys::derive_key(version.key, "webhook secret sealing");
 }
 
 }  // namespace
@@ -31,14 +31,14 @@ http::Headers webhook_headers(const Message& message, const crypto::Secret& secr
           {"webhook-signature", "v1," + absl::Base64Escape(signature)}};
 }
 
-SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key) {
-  const crypto::PlatformKey::Version& newest = key.versions().back();
+SealedSecret seal_secret(const crypto::Secret& secret, const keys::PlatformKey& key) {
+  const keys::PlatformKey::Version& newest = key.versions().back();
   return {newest.number, crypto::aead_encrypt(sealing_key(newest), secret)};
 }
 
 std::optional<crypto::Secret> unseal_secret(const SealedSecret& sealed,
-                                            const crypto::PlatformKey& key) {
-  const crypto::PlatformKey::Version* const version = key.find(sealed.key_version);
+                                            const keys::PlatformKey& key) {
+  const keys::PlatformKey::Version* const version = key.find(sealed.key_version);
   if (version == nullptr) return std::nullopt;
   return crypto::aead_decrypt(sealing_key(*version), sealed.bytes);
 }

@@ -5,8 +5,8 @@
 
 #include "base/clock.h"
 #include "base/ip_address.h"
-#include "keys/platform_key.h"
 #include "http/response.h"
+#include "keys/platform_key.h"
 #include "outbox/message.h"
 
 // Signatures according to Standard Webhooks (https://www.standardwebhooks.com), their secrets, and
@@ -23,10 +23,10 @@ http::Headers webhook_headers(const Message& message, const crypto::Secret& secr
                               base::WallMs now_ms);
 
 // Encrypts `secret`, which has kWebhookSecretBytes bytes, under the newest version of `key`.
-SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key);
+SealedSecret seal_secret(const crypto::Secret& secret, const keys::PlatformKey& key);
 // Returns nullopt if `key` lacks the version that sealed the secret, or if authentication fails.
 std::optional<crypto::Secret> unseal_secret(const SealedSecret& sealed,
-                                            const crypto::PlatformKey& key);
+                                            const keys::PlatformKey& key);
 
 // Allows loopback and private addresses, and public ones only with TLS. Never allows link-local and
 // other special addresses, at which cloud providers serve credentials.

@@ -26,7 +26,7 @@ TEST(Webhook, SignatureMatchesReferenceImplementation) {
 }
 
 TEST(Webhook, SealedSecretNeedsItsKeyVersion) {
-  crypto::PlatformKey key(crypto::Secret(std::string(32, '1')));
+  keys::PlatformKey key(crypto::Secret(std::string(32, '1')));
   const crypto::Secret secret(std::string(kWebhookSecretBytes, 's'));
   const SealedSecret sealed = seal_secret(secret, key);
   EXPECT_THAT(sealed.bytes, testing::Not(testing::HasSubstr("ssssssss")));
@@ -38,7 +38,7 @@ TEST(Webhook, SealedSecretNeedsItsKeyVersion) {
 }
 
 TEST(Webhook, ModifiedSealedSecretIsRejected) {
-  const crypto::PlatformKey key(crypto::Secret(std::string(32, '1')));
+  const keys::PlatformKey key(crypto::Secret(std::string(32, '1')));
   const SealedSecret sealed = seal_secret(crypto::Secret(std::string(32, 's')), key);
   for (size_t at = 0; at < sealed.bytes.size(); ++at) {
     SealedSecret modified = sealed;

@@ -2,7 +2,7 @@ bookstore_library(NAME checkout_core LAYER 2
   HDRS api/cart_json.h api/response.h api/field_reader.h api/card_number.h cleanup/protocol.h submission/clock_jump_guard.h validation/step_graph.h pricing.h api/problems.h api/request.h
   SRCS api/cart_json.cc api/response.cc api/field_reader.cc api/card_number.cc cleanup/protocol.cc validation/step_graph.cc pricing.cc api/problems.cc
        api/request.cc
-  DEPS base causality json orders_core resilience shop_core transaction_verification_core
+  DEPS base causality failure_policy ids json money orders_core resilience shop_core validation
   EXTERNAL absl)
 
 bookstore_test(NAME checkout_core_test LABELS fast pure DEPS checkout_core EXTERNAL rapidcheck
@@ -16,11 +16,11 @@ bookstore_library(NAME checkout LAYER 4
   SRCS payment/authorise.cc payment/payment_worker.cc payment/register_method.cc validation/card_validation.cc
        checkout.cc quote.cc validation/step_runner.cc cleanup/worker.cc validation/client_address.cc validation/decline_reports.cc idempotency/status_by_key.cc idempotency/recovery_secret.cc idempotency/hmac_keys.cc idempotency/key_and_price_lookup.cc outcome.cc submission/review.cc
        runner.cc validation/step_messages.cc submission/submit.cc api/suggestion_json.cc submission/lease_recovery.cc
-  DEPS base catalogue causality checkout_core contracts crypto executor_client json orders
-       orders_core postgres resilience rpc shop_core vouchers telemetry
+  DEPS base catalogue causality checkout_core contracts crash crypto executor_client failure_policy ids json keys
+       money orders orders_core postgres resilience rpc shop_core telemetry vouchers
   EXTERNAL threads)
 
 bookstore_test(NAME checkout_test LABELS fast database
-  DEPS checkout checkout_fakes postgres_test_database
+  DEPS checkout checkout_fakes ids postgres_test_database
   SRCS validation/client_address_test.cc validation/decline_reports_test.cc submission/submit_test.cc checker_failover_test.cc idempotency/status_by_key_test.cc idempotency/recovery_secret_test.cc idempotency/hmac_keys_test.cc outcome_test.cc submission/review_test.cc
        cleanup/worker_test.cc payment/payment_worker_test.cc quote_test.cc runner_test.cc validation/step_messages_test.cc)

@@ -92,7 +92,7 @@ TEST_F(CheckerFailoverTest, StepsRestartOnOtherInstanceAfterFailure) {
                            rpc::ServerCall& call,
                            const auto&) -> absl::StatusOr<contracts::verification::CheckReply> {
       if (should_fail(dead_verification, instance)) return unavailable_error();
-      EXPECT_EQ(call.order().epoch, (causality::Epoch{1, 1}));
+      EXPECT_EQ(call.order().epoch, (checkers::Epoch{1, 1}));
       return contracts::verification::CheckReply();
     };
     handlers.score = [&, instance](rpc::ServerCall&,
@@ -120,10 +120,10 @@ TEST_F(CheckerFailoverTest, StepsRestartOnOtherInstanceAfterFailure) {
 
 // The instance hangs instead of failing, so only the call's deadline detects it.
 TEST_F(CheckerFailoverTest, UnresponsiveInstanceCostsOneCallTimeout) {
-  resilience::FailurePolicy policy;
-  policy.calls[{"verification", resilience::TrafficClass::kCheckout}] = {.deadline_ms = 1'000,
-                                                                         .mandatory = true};
-  resilience::ActivePolicy::of_process().use(policy);
+  failure_policy::FailurePolicy policy;
+  policy.calls[{"verification", failure_policy::TrafficClass::kCheckout}] = {.deadline_ms = 1'000,
+                                                                             .mandatory = true};
+  failure_policy::ActivePolicy::of_process().use(policy);
   std::atomic<int> unresponsive{-1};
   std::latch release(1);
   set_both([&](FakeServices::Handlers& handlers, size_t instance) {
@@ -143,7 +143,7 @@ TEST_F(CheckerFailoverTest, UnresponsiveInstanceCostsOneCallTimeout) {
   EXPECT_EQ(platform_->runner.counters().checker_restarts.value(), 1u);
   release.count_down();
   platform_.reset();  // The latch must outlive the handlers.
-  resilience::ActivePolicy::of_process().use({});
+  failure_policy::ActivePolicy::of_process().use({});
 }
 
 TEST_F(CheckerFailoverTest, Returns503WhenAllVerificationInstancesAreDown) {

@@ -238,12 +238,12 @@ std::variant<orders::Claim, Response> Checkout::price_order(
   if (auto error = executor_error()) return *std::move(error);
   auto& order = std::get<PricedOrder>(*priced);
   orders::Claim claim;
-  claim.order_id = base::make_order_id(services_.clock, services_.random);
+  claim.order_id = ids::make_order_id(services_.clock, services_.random);
   claim.key_hash = key_hash_;
   claim.fingerprint = fingerprint_;
   claim.customer_key = context_.keys.customer(request_.customer.email);
   claim.customer_id = request_context_.customer_id.empty()
-                          ? "cus_" + base::make_ulid(services_.clock, services_.random)
+                          ? "cus_" + ids::make_ulid(services_.clock, services_.random)
                           : request_context_.customer_id;
   claim.recovery_hash =
       recovery_hash(request_context_.recovery_secret, request_context_.idempotency_key);

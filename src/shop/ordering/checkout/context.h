@@ -10,8 +10,8 @@
 #include "checkout/runner.h"
 #include "checkout/validation/client_address.h"
 #include "checkout/validation/decline_reports.h"
-#include "keys/customer_token.h"
 #include "executor_client/client.h"
+#include "keys/customer_token.h"
 #include "orders/store.h"
 #include "shop/vouchers/voucher_attempts.h"
 
@@ -43,7 +43,7 @@ struct Context {
   const Runner::Services services;
   const Counters counters{services.metrics};
   const HmacKeys keys;
-  const crypto::CustomerTokens customer_tokens;
+  const keys::CustomerTokens customer_tokens;
   KeyAndPriceLookup lookups;
   DeclineReports decline_reports;
   MissingAddressWarning missing_addresses{services.clock};

@@ -94,7 +94,7 @@ PricingError error_of_refusal(shop::Refusal refusal, const CartRequest& request,
     case Refusal::kVoucherMinimum:
       return invalid_field("/voucher", "voucher_minimum",
                            "This voucher needs books worth at least " +
-                               base::format_money({cart.currency, cart.voucher->minimum_minor}) +
+                               money::format_money({cart.currency, cart.voucher->minimum_minor}) +
                                ".");
     case Refusal::kTotalBelowMinimum:
       return {"total_below_minimum",
@@ -172,7 +172,7 @@ std::variant<PricedOrder, PricingError> price(const CartRequest& request,
   if (request.expected_total.has_value() && *request.expected_total != priced.total) {
     return PricingError{"total_mismatch",
                         {{"/expected_total", "total_mismatch",
-                          "The total is now " + base::format_money(priced.total) + "."}}};
+                          "The total is now " + money::format_money(priced.total) + "."}}};
   }
   return priced;
 }

@@ -6,8 +6,8 @@
 #include <variant>
 #include <vector>
 
-#include "money/money.h"
 #include "checkout/api/request.h"
+#include "money/money.h"
 #include "orders/order.h"
 #include "shop/pricing/cart.h"
 
@@ -16,7 +16,7 @@ namespace bookstore::checkout {
 // Title, price and stock of a book, as read from the catalogue.
 struct CataloguePrice {
   std::string title;
-  base::Money price;
+  money::Money price;
   // Copies available for sale. Negative if a stock count found fewer copies than are reserved.
   // Empty if inventory has no record of the book.
   std::optional<int64_t> available;
@@ -26,7 +26,7 @@ struct CataloguePrice {
 
 struct PricedOrder {
   std::vector<orders::Line> lines;  // One per book, in order of first appearance.
-  base::Money total;
+  money::Money total;
   orders::PriceTerms terms;
   std::string shipping_class;
   std::vector<shop::DeliveryOption> delivery_options;

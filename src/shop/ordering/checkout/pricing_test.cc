@@ -39,7 +39,7 @@ TEST(Pricing, MergesItemsOfSameBookAtCataloguePrice) {
             (std::vector<orders::Line>{
                 {"emma", "Emma", 4, 850, "new", orders::LineParts{.goods_minor = 3'400}},
                 {"dune", "Dune", 2, 1'299, "new", orders::LineParts{.goods_minor = 2'598}}}));
-  EXPECT_EQ(priced.total, (base::Money{"EUR", 4 * 850 + 2 * 1'299}));
+  EXPECT_EQ(priced.total, (money::Money{"EUR", 4 * 850 + 2 * 1'299}));
 }
 
 TEST(Pricing, ReportsEveryInvalidItem) {
@@ -57,9 +57,9 @@ TEST(Pricing, QuantityLimitAppliesToMergedLines) {
 
 TEST(Pricing, RejectsMismatchedExpectedTotal) {
   CartRequest request = cart({{"dune", 1}});
-  request.expected_total = base::Money{"EUR", 1'299};
+  request.expected_total = money::Money{"EUR", 1'299};
   EXPECT_TRUE(std::holds_alternative<PricedOrder>(price(request, kPrices)));
-  for (const base::Money& wrong : {base::Money{"EUR", 1}, base::Money{"USD", 1'299}}) {
+  for (const money::Money& wrong : {money::Money{"EUR", 1}, money::Money{"USD", 1'299}}) {
     request.expected_total = wrong;
     const auto result = price(request, kPrices);
     ASSERT_TRUE(std::holds_alternative<PricingError>(result));

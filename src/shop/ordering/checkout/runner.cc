@@ -261,7 +261,7 @@ void Runner::review(ReviewRequest call, std::function<void(absl::StatusOr<Review
   impl_->review(std::move(call), std::move(done));
 }
 
-absl::Status Runner::mark_payment_due(const base::OrderId& order_id, base::Deadline deadline) {
+absl::Status Runner::mark_payment_due(const ids::OrderId& order_id, base::Deadline deadline) {
   return impl_->payments().mark_due(order_id, deadline);
 }
 
@@ -270,8 +270,7 @@ void Runner::check_payment(PaymentCheck request,
   impl_->payments().check(std::move(request), std::move(done));
 }
 
-absl::StatusOr<bool> Runner::cancel_payment(const base::OrderId& order_id,
-                                            base::Deadline deadline) {
+absl::StatusOr<bool> Runner::cancel_payment(const ids::OrderId& order_id, base::Deadline deadline) {
   return impl_->payments().cancel(order_id, deadline);
 }
 

@@ -22,7 +22,7 @@
 namespace bookstore::postgres {
 class Pool;
 }
-namespace bookstore::crypto {
+namespace bookstore::keys {
 class KeyRing;
 }
 namespace bookstore::executor_client {
@@ -86,7 +86,7 @@ class Runner {
     base::DurationMs cleanup_linger_ms = 1'000;
     // The failure policy: call timeouts, and the fallback for unavailable fraud detection. Not
     // owned.
-    const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
+    const failure_policy::ActivePolicy* policies = &failure_policy::ActivePolicy::of_process();
     // Delivery prices and tax rates. Not owned. If null, as in tests, neither is charged.
     const shop::ActiveSettings* settings = nullptr;
   };
@@ -98,8 +98,8 @@ class Runner {
     executor_client::Client& executor;
     orders::Store& orders;
     orders::HistoryWriter& histories;
-    postgres::Pool& pool;                 // For key and price lookups and the background workers.
-    const crypto::KeyRing& platform_key;  // The source of the HMAC and token keys.
+    postgres::Pool& pool;               // For key and price lookups and the background workers.
+    const keys::KeyRing& platform_key;  // The source of the HMAC and token keys.
     // One thread per checkout in flight. The runner stops this pool, so it must not be shared. It
     // should have no queue, because resilience::Admission does the queueing.
     base::WorkerPool& threads;
@@ -138,7 +138,7 @@ class Runner {
   // Makes a worker read the order's payment from the provider at once (docs/protocol.md A10).
   // Returns OK once that is durable, and also if no such order awaits its payment. Blocks on the
   // database.
-  absl::Status mark_payment_due(const base::OrderId& order_id, base::Deadline deadline);
+  absl::Status mark_payment_due(const ids::OrderId& order_id, base::Deadline deadline);
   // Reads the order's payment from the provider, unless another check did within the last second,
   // and advances the order. `done` is called exactly once: on a thread that may block, or inline
   // with RESOURCE_EXHAUSTED if none is free. Any other error is the database's.
@@ -146,7 +146,7 @@ class Runner {
                      std::function<void(absl::StatusOr<PaymentCheckResult>)> done);
   // Rejects an order that awaits its payment as `payment_abandoned`. Returns false if there is no
   // such order. Blocks on the database.
-  absl::StatusOr<bool> cancel_payment(const base::OrderId& order_id, base::Deadline deadline);
+  absl::StatusOr<bool> cancel_payment(const ids::OrderId& order_id, base::Deadline deadline);
 
   // Starts the background workers. Call at most once.
   void start_workers();

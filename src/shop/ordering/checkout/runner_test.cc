@@ -28,7 +28,7 @@ TEST_F(RunnerTest, ValidOrderIsAcceptedAndSubmitted) {
   EXPECT_EQ(order.state, State::kSubmitting);
   EXPECT_EQ(order.revision, 3);
   EXPECT_EQ(order.card_last4, "4242");
-  EXPECT_EQ(order.total, (base::Money{"EUR", 2'598}));
+  EXPECT_EQ(order.total, (money::Money{"EUR", 2'598}));
   const auto submitted = services().submitted();
   ASSERT_EQ(submitted.size(), 1u);
   const auto& request = submitted.at(order.id.value);
@@ -95,7 +95,7 @@ TEST_F(RunnerTest, InvalidRequestCreatesNoOrder) {
   EXPECT_EQ(response.status, 422);
   EXPECT_THAT(response.body, HasSubstr("/items/1/book_id"));
   CheckoutRequest wrong = cart();
-  wrong.expected_total = base::Money{"EUR", 1};
+  wrong.expected_total = money::Money{"EUR", 1};
   EXPECT_EQ(checkout(wrong).status, 409);
   EXPECT_EQ(count("orders.orders"), 0);
   EXPECT_EQ(checkout().status, 202) << "the key is still free";
@@ -249,7 +249,7 @@ TEST_F(RunnerTest, StepsRestartWhenCheckerLosesOrderState) {
         return rpc::make_error(absl::StatusCode::kFailedPrecondition, "unknown_order", "who?");
       }
       EXPECT_EQ(request.order().restart(), 1u);
-      EXPECT_EQ(call.order().epoch, (causality::Epoch{1, 1}));
+      EXPECT_EQ(call.order().epoch, (checkers::Epoch{1, 1}));
       return contracts::verification::CheckReply();
     };
     handlers.score = [](rpc::ServerCall&, const auto&) {

@@ -1,6 +1,6 @@
 bookstore_library(NAME cluster_record_core LAYER 2
   HDRS closure.h cluster_id.h cluster_record.h SRCS closure.cc cluster_id.cc
-  DEPS base orders_core EXTERNAL absl)
+  DEPS base money orders_core EXTERNAL absl)
 
 bookstore_library(NAME cluster_record LAYER 3
   HDRS cluster_store.h SRCS cluster_store.cc

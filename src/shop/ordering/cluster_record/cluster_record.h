@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "money/money.h"
 #include "orders/order.h"
 #include "orders/state.h"
 
@@ -53,7 +54,7 @@ struct MemberRow {
 };
 
 struct OrderRow {
-  base::OrderId id;
+  ids::OrderId id;
   orders::State state = orders::State::kAccepted;
   uint64_t executor_index = 0;
   bool known_to_inventory = false;
@@ -63,7 +64,7 @@ struct OrderRow {
   std::string reason = {};
   std::vector<std::string> book_ids = {};
   std::vector<int64_t> quantities = {};
-  base::Money amount = {};
+  money::Money amount = {};
   std::string card_token = {};
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
   std::string clock = {};

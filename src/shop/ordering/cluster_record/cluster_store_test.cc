@@ -45,8 +45,8 @@ class ClusterStoreTest : public orders::OrdersStore {
     EXPECT_EQ(rows.rows(), 1u);
     return rows.row_or_die().text("cluster_id");
   }
-  base::OrderId order_in(State state, uint64_t index, const std::string& reason = "") {
-    const base::OrderId id = submitting().order_id;
+  ids::OrderId order_in(State state, uint64_t index, const std::string& reason = "") {
+    const ids::OrderId id = submitting().order_id;
     const orders::Transition transition{id, state, reason, index};
     EXPECT_TRUE(state == State::kSubmitting || store_->project({&transition, 1}, deadline()).ok());
     return id;
@@ -90,7 +90,7 @@ TEST_F(ClusterStoreTest, RandomRequestsHaveTheSameEffectAsInMemory) {
 }
 
 TEST_F(ClusterStoreTest, NewClusterTakesOverEveryUnfinishedOrder) {
-  const std::map<base::OrderId, std::pair<State, std::string>> expected = {
+  const std::map<ids::OrderId, std::pair<State, std::string>> expected = {
       {order_in(State::kSubmitting, 0), {State::kAccepted, ""}},
       {order_in(State::kAccepted, 5), {State::kAccepted, ""}},
       {order_in(State::kAccepted, 6), {State::kExecuting, ""}},  // inventory holds its stock
@@ -131,13 +131,13 @@ TEST_F(ClusterStoreTest, NewClusterKeepsTheLineageAndIgnoresForeignIds) {
 TEST_F(ClusterStoreTest, ComparisonReadsUnfinishedAndRequestedOrders) {
   order_in(State::kSubmitting, 0);
   order_in(State::kFailed, 3, "out_of_stock");
-  const base::OrderId unfinished = order_in(State::kAccepted, 4);
-  const base::OrderId requested = order_in(State::kCompleted, 5);
+  const ids::OrderId unfinished = order_in(State::kAccepted, 4);
+  const ids::OrderId requested = order_in(State::kCompleted, 5);
 
   const Record record = run({.orders = OrderSelection::kForComparison,
                              .order_ids = {unfinished.value, requested.value, "ord_unknown"}});
 
-  std::multiset<base::OrderId> ids;
+  std::multiset<ids::OrderId> ids;
   for (const OrderRow& row : record.orders) ids.insert(row.id);
   EXPECT_EQ(ids, (std::multiset{unfinished, requested}));
 }

@@ -123,8 +123,8 @@ base::DurationMs Client::leader_wait_ms(const CallScope& scope) const {
 }
 
 rpc::CallOptions Client::probe_options(const CallScope& scope, base::DurationMs waited_ms) const {
-  const auto policy = resilience::ActivePolicy::of_process().current();
-  const auto entry = policy->calls.find({"executor", resilience::TrafficClass::kCheckout});
+  const auto policy = failure_policy::ActivePolicy::of_process().current();
+  const auto entry = policy->calls.find({"executor", failure_policy::TrafficClass::kCheckout});
   const base::DurationMs timeout_ms =
       entry == policy->calls.end() ? config_.probe_timeout_ms : entry->second.deadline_ms;
   return {.deadline = scope.deadline.at_most(clock_, std::max(timeout_ms, waited_ms)),

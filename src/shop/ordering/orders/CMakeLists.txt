@@ -3,7 +3,7 @@ bookstore_library(NAME orders_core LAYER 1
        payment/payment_decision.h
   SRCS cards/card_budget.cc cards/declines.cc key_decision.cc order.cc state.cc
        payment/payment_decision.cc
-  DEPS base)
+  DEPS base ids money)
 
 bookstore_library(NAME orders LAYER 3
   HDRS cards/card_attempts.h cleanup_rows.h customer_orders.h history_compression.h history_rows.h history_writer.h lease.h operator_view.h personal_data.h rows.h store.h
@@ -11,12 +11,12 @@ bookstore_library(NAME orders LAYER 3
   SRCS payment/awaiting_orders.cc
        cards/card_attempts.cc claim.cc cleanup_rows.cc customer_orders.cc history_compression.cc history_rows.cc history_writer.cc operator_view.cc outcome_rows.cc
        personal_data.cc projection.cc review.cc store.cc takeover.cc
-  DEPS base causality crypto json orders_core postgres telemetry
+  DEPS base causality crash crypto ids json keys money orders_core postgres telemetry
   EXTERNAL threads zlib)
 
 bookstore_library(NAME forced_breakers LAYER 3
   HDRS forced_breakers.h SRCS forced_breakers.cc
-  DEPS base failure_policy_file postgres resilience telemetry
+  DEPS base failure_policy failure_policy_file postgres resilience telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME orders_core_test LABELS fast pure DEPS orders_core

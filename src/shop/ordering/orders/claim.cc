@@ -2,8 +2,8 @@
 
 #include "absl/strings/cord.h"
 #include "base/check.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "orders/rows.h"
 #include "orders/store.h"
 #include "postgres/decode.h"

@@ -20,7 +20,7 @@ namespace bookstore::orders {
 
 // An order that is reserved for the caller's cleanup until its lease expires.
 struct CleanupClaim {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   // The checkout attempt whose state the checkers hold.
   int32_t checked_attempt = 0;
   int32_t tries = 0;  // Incremented by each claim. Writes with an older value are ignored.
@@ -38,7 +38,7 @@ absl::StatusOr<std::vector<CleanupClaim>> claim_cleanup(postgres::Pool& pool, si
 
 // The progress to store for one claim.
 struct CleanupStep {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   // From the CleanupClaim.
   int32_t tries = 0;
   std::string final_clock;           // Empty: not final yet, or invalidated by a conflict.

@@ -72,7 +72,7 @@ absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& 
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lines, pool.query(kLinesOfOrders, {ids}, deadline));
   postgres::read_each(lines, [&](const postgres::Row& row) {
     CustomerOrder& order =
-        *std::ranges::find(found, postgres::as<base::OrderId>(row), &CustomerOrder::id);
+        *std::ranges::find(found, postgres::as<ids::OrderId>(row), &CustomerOrder::id);
     order.lines.push_back(postgres::as<Line>(row));
     order.damaged |= !row.status().ok();
   }).IgnoreError();
@@ -80,8 +80,8 @@ absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& 
 }
 
 absl::StatusOr<std::optional<LinkAccess>> find_link_access(postgres::Pool& pool,
-                                                           const base::OrderId& linked,
-                                                           const base::OrderId& requested,
+                                                           const ids::OrderId& linked,
+                                                           const ids::OrderId& requested,
                                                            base::Deadline deadline) {
   return postgres::maybe_one<LinkAccess>(
       pool.query(kLinkAccess, {linked.value, requested.value}, deadline));

@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
+#include "money/money.h"
 #include "orders/order.h"
 #include "postgres/pool.h"
 
@@ -13,12 +14,12 @@
 namespace bookstore::orders {
 
 struct CustomerOrder {
-  base::OrderId id;
+  ids::OrderId id;
   State state = State::kReceived;
   std::string reason;
   base::WallMs created_at_ms = 0;
   base::WallMs updated_at_ms = 0;
-  base::Money total;
+  money::Money total;
   std::vector<Line> lines;
   ShippingAddress destination;  // The shipping address, or else the billing address.
   PriceTerms terms = {};
@@ -49,12 +50,12 @@ struct LinkAccess {
 // `linked` is the order that the link's token names; `requested` may be empty. Returns nullopt if
 // `linked` has been anonymised or deleted.
 absl::StatusOr<std::optional<LinkAccess>> find_link_access(postgres::Pool& pool,
-                                                           const base::OrderId& linked,
-                                                           const base::OrderId& requested,
+                                                           const ids::OrderId& linked,
+                                                           const ids::OrderId& requested,
                                                            base::Deadline deadline);
 
 struct LinkRecipient {
-  base::OrderId newest_order;
+  ids::OrderId newest_order;
   int64_t recent_links = 0;  // The link e-mails queued for the address within `period_ms`.
 };
 

@@ -14,7 +14,7 @@ constexpr char kBob[] = "cus_01J8ZQ4T5V6W7X8Y9ZABCDEFGJ";
 
 class CustomerOrders : public OrdersStore {
  protected:
-  base::OrderId order(const std::string& customer_id, State state) {
+  ids::OrderId order(const std::string& customer_id, State state) {
     Claim claim = new_claim("key" + std::to_string(++keys_));
     claim.customer_id = customer_id;
     const LeasedOrder leased = this->claim(claim);

@@ -4,16 +4,16 @@
 #include <utility>
 
 #include "base/status.h"
+#include "failure_policy/policy_file.h"
 #include "postgres/decode.h"
 #include "postgres/error.h"
-#include "failure_policy/policy_file.h"
 #include "telemetry/log.h"
 
 namespace bookstore::orders {
 namespace {
 
-using resilience::ActivePolicy;
-using resilience::TrafficClass;
+using failure_policy::ActivePolicy;
+using failure_policy::TrafficClass;
 using Mode = ActivePolicy::Mode;
 
 constexpr base::DurationMs kReadTimeoutMs = 1'000;
@@ -44,13 +44,13 @@ void ForcedBreakers::start_polling() {
 
 absl::Status ForcedBreakers::set(const ActivePolicy::Target& target, const Override& entry,
                                  base::Deadline deadline) {
-  const std::string traffic_class(resilience::to_text(target.second));
+  const std::string traffic_class(failure_policy::to_text(target.second));
   const auto written =
       entry.mode == Mode::kAutomatic
           ? pool_.query(kRelease, {target.first, traffic_class}, deadline)
           : pool_.query(kForce,
-                        {target.first, traffic_class, std::string(resilience::to_text(entry.mode)),
-                         entry.by, entry.reason},
+                        {target.first, traffic_class,
+                         std::string(failure_policy::to_text(entry.mode)), entry.by, entry.reason},
                         deadline);
   BOOKSTORE_RETURN_IF_ERROR(written.status());
   return read(deadline);
@@ -84,10 +84,10 @@ absl::Status ForcedBreakers::read(base::Deadline deadline) {
   OverrideMap entries;
   BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(*rows, [&](const postgres::Row& row) {
     const auto traffic_class =
-        std::ranges::find(resilience::kTrafficClasses, row.text("traffic_class"),
-                          [](TrafficClass one) { return resilience::to_text(one); });
-    const auto mode = resilience::mode_from_text(row.text("mode"));
-    if (traffic_class == resilience::kTrafficClasses.end() || !mode)
+        std::ranges::find(failure_policy::kTrafficClasses, row.text("traffic_class"),
+                          [](TrafficClass one) { return to_text(one); });
+    const auto mode = failure_policy::mode_from_text(row.text("mode"));
+    if (traffic_class == failure_policy::kTrafficClasses.end() || !mode)
       return;  // Written by a newer version.
     entries[{row.text("target"), *traffic_class}] = {*mode, row.text("set_by"), row.text("reason")};
   }));
@@ -105,8 +105,8 @@ void ForcedBreakers::activate(OverrideMap entries) {
     policies_.set_override(target, mode);
     telemetry::log(telemetry::Level::kWarning, "breaker_set",
                    {{"peer", target.first},
-                    {"traffic_class", std::string(resilience::to_text(target.second))},
-                    {"mode", std::string(resilience::to_text(mode))}});
+                    {"traffic_class", std::string(failure_policy::to_text(target.second))},
+                    {"mode", std::string(failure_policy::to_text(mode))}});
   }
   // Publish last, so that loaded() implies that the overrides are active.
   const std::lock_guard lock(mutex_);

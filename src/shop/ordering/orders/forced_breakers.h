@@ -8,8 +8,8 @@
 #include "absl/status/status.h"
 #include "base/concurrency/periodic_task.h"
 #include "base/deadline.h"
-#include "postgres/pool.h"
 #include "failure_policy/failure_policy.h"
+#include "postgres/pool.h"
 
 namespace bookstore::orders {
 
@@ -20,17 +20,17 @@ namespace bookstore::orders {
 class ForcedBreakers {
  public:
   struct Override {
-    resilience::ActivePolicy::Mode mode =
-        resilience::ActivePolicy::Mode::kAutomatic;  // kAutomatic releases the override.
+    failure_policy::ActivePolicy::Mode mode =
+        failure_policy::ActivePolicy::Mode::kAutomatic;  // kAutomatic releases the override.
     // The operator's name and explanation.
     std::string by, reason;
   };
-  using OverrideMap = std::map<resilience::ActivePolicy::Target, Override>;
+  using OverrideMap = std::map<failure_policy::ActivePolicy::Target, Override>;
   static constexpr base::DurationMs kPollIntervalMs = 500;
 
   // `policies` is this process's breaker configuration, to which the overrides are applied. It and
   // `pool` must outlive this object.
-  ForcedBreakers(postgres::Pool& pool, resilience::ActivePolicy& policies)
+  ForcedBreakers(postgres::Pool& pool, failure_policy::ActivePolicy& policies)
       : pool_(pool), policies_(policies) {}
 
   // Attempts one read, for up to 1 s, before returning, then polls every kPollIntervalMs on a
@@ -38,7 +38,7 @@ class ForcedBreakers {
   void start_polling();
   // Stores or releases an override. On OK it is durable and active in this process. After an error
   // it may or may not have been stored.
-  absl::Status set(const resilience::ActivePolicy::Target& target, const Override& entry,
+  absl::Status set(const failure_policy::ActivePolicy::Target& target, const Override& entry,
                    base::Deadline deadline);
 
   // Returns true once the overrides have been read successfully.
@@ -51,7 +51,7 @@ class ForcedBreakers {
   void activate(OverrideMap entries);
 
   postgres::Pool& pool_;
-  resilience::ActivePolicy& policies_;
+  failure_policy::ActivePolicy& policies_;
   // Serialises reads, so that an old result cannot overwrite a newer one. Acquired before mutex_.
   std::mutex read_mutex_;
   mutable std::mutex mutex_;  // Guards overrides_.

@@ -113,7 +113,7 @@ absl::Status append_histories(postgres::Pool& pool, std::vector<HistoryRow> hist
   return batch.run(deadline).status();
 }
 
-absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const ids::OrderId& order_id,
                                              base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
   postgres::Batch batch(*lease);
@@ -135,7 +135,7 @@ absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const base::O
 }
 
 absl::StatusOr<std::vector<AbandonedAttempt>> read_abandoned_attempts(postgres::Pool& pool,
-                                                                      const base::OrderId& order_id,
+                                                                      const ids::OrderId& order_id,
                                                                       base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kAbandoned, {order_id.value}, deadline));
   std::map<int32_t, std::vector<causality::Event>> events;

@@ -6,8 +6,8 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "ids/ids.h"
 #include "causality/timeline.h"
+#include "ids/ids.h"
 #include "postgres/pool.h"
 
 // Access to orders.event, which stores each order's events with their vector clocks, so that its
@@ -40,7 +40,7 @@ struct StoredTimeline {
   bool expired = false;  // The events were deleted after their retention period.
 };
 // Returns NotFound for an unknown order and DataLoss if a row is corrupt.
-absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const ids::OrderId& order_id,
                                              base::Deadline deadline);
 
 // An attempt before checked_attempt. It produced no outcome, so it has a separate timeline.
@@ -51,7 +51,7 @@ struct AbandonedAttempt {
 // Returns the attempts in ascending order, from at most the newest 100 rows, or none for an unknown
 // order. Returns DataLoss if a row is corrupt.
 absl::StatusOr<std::vector<AbandonedAttempt>> read_abandoned_attempts(postgres::Pool& pool,
-                                                                      const base::OrderId& order_id,
+                                                                      const ids::OrderId& order_id,
                                                                       base::Deadline deadline);
 
 }  // namespace bookstore::orders

@@ -12,14 +12,14 @@ using causality::History;
 
 class HistoryRows : public OrdersStore {
  protected:
-  HistoryRow row(const base::OrderId& id, int32_t attempt, History& history) {
+  HistoryRow row(const ids::OrderId& id, int32_t attempt, History& history) {
     return {id.value, attempt, history.host(), history.take()};
   }
   void append(std::vector<HistoryRow> rows) {
     const auto done = append_histories(database().pool(), std::move(rows), deadline());
     ASSERT_TRUE(done.ok()) << done;
   }
-  StoredTimeline timeline(const base::OrderId& id) {
+  StoredTimeline timeline(const ids::OrderId& id) {
     auto stored = read_timeline(database().pool(), id, deadline());
     EXPECT_TRUE(stored.ok()) << stored.status();
     return stored.value_or(StoredTimeline{});
@@ -27,7 +27,7 @@ class HistoryRows : public OrdersStore {
 };
 
 TEST_F(HistoryRows, AppendedChunksFormOneTimeline) {
-  const base::OrderId id = submitting().order_id;
+  const ids::OrderId id = submitting().order_id;
   History orchestrator("orchestrator-1"), payment("payment");
   orchestrator.local("received");
   append({row(id, 1, orchestrator)});
@@ -41,7 +41,7 @@ TEST_F(HistoryRows, AppendedChunksFormOneTimeline) {
 }
 
 TEST_F(HistoryRows, DuplicateChunkIsDeduplicated) {
-  const base::OrderId id = submitting().order_id;
+  const ids::OrderId id = submitting().order_id;
   History orchestrator("orchestrator-1");
   orchestrator.local("received");
   const HistoryRow piece = row(id, 1, orchestrator);
@@ -90,12 +90,12 @@ TEST_F(HistoryRows, TimelineIsCompleteWhenOrderIsTerminalAndAllEventsAreStored) 
 
 TEST_F(HistoryRows, UnknownOrderReturnsNotFound) {
   const auto none =
-      read_timeline(database().pool(), base::make_order_id(clock_, random_), deadline());
+      read_timeline(database().pool(), ids::make_order_id(clock_, random_), deadline());
   EXPECT_EQ(none.status().code(), absl::StatusCode::kNotFound);
 }
 
 TEST_F(HistoryRows, WriterFlushesQueueOnDestruction) {
-  const base::OrderId id = submitting().order_id;
+  const ids::OrderId id = submitting().order_id;
   History orchestrator("orchestrator-1");
   {
     HistoryWriter writer({.linger_ms = 60'000}, database().pool());

@@ -182,7 +182,7 @@ absl::StatusOr<OrderList> search_orders(postgres::Pool& pool, const ListQuery& q
   };
   if (absl::StartsWithIgnoreCase(query.search, "ord_")) {
     const std::string id = "ord_" + absl::AsciiStrToUpper(query.search.substr(4));
-    if (base::parse_order_id(id)) return with_ids({id});
+    if (ids::parse_order_id(id)) return with_ids({id});
   }
   if (query.search.find('@') != std::string::npos) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto ids, postgres::all<std::string>(pool.query(
@@ -209,7 +209,7 @@ absl::StatusOr<std::map<std::string, Contact>> read_contacts(
   return postgres::by_key<Contact>(pool.query(kContacts, {order_ids}, deadline));
 }
 
-absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const ids::OrderId& order_id,
                                                 base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(Order with_lines, Store(pool).read(order_id, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kView, {order_id.value}, deadline));

@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
+#include "money/money.h"
 #include "orders/store.h"
 #include "postgres/pool.h"
 
@@ -64,7 +65,7 @@ struct OperatorView {
 };
 
 // Returns NotFound for an unknown order.
-absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const ids::OrderId& order_id,
                                                 base::Deadline deadline);
 
 // The e-mail address and postal addresses of an order.
@@ -98,13 +99,13 @@ struct ListQuery {
 };
 
 struct ListedOrder {
-  base::OrderId id;
+  ids::OrderId id;
   State state = State::kReceived;
   std::string reason;
   int64_t revision = 0;
   base::WallMs created_at_ms = 0;
   base::WallMs updated_at_ms = 0;
-  base::Money total;
+  money::Money total;
   std::string customer_name;
   std::optional<double> fraud_score;
   std::optional<base::WallMs> review_until_ms;

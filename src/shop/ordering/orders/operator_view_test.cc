@@ -22,7 +22,7 @@ class OperatorViews : public OrdersStore {
     }
     return ids;
   }
-  base::OrderId order(State state) {
+  ids::OrderId order(State state) {
     const LeasedOrder leased = claim(new_claim("key" + std::to_string(++keys_)));
     if (state == State::kReceived) return leased.order_id;
     Outcome written = outcome(leased, state, state == State::kRejected ? "order_declined" : "");
@@ -37,7 +37,7 @@ class OperatorViews : public OrdersStore {
 };
 
 TEST_F(OperatorViews, ShowsAllNonSecretFields) {
-  const base::OrderId id = order(State::kInReview);
+  const ids::OrderId id = order(State::kInReview);
   const auto view = read_operator_view(database().pool(), id, deadline());
   ASSERT_TRUE(view.ok()) << view.status();
   EXPECT_EQ(view->order.state, State::kInReview);
@@ -73,7 +73,7 @@ TEST_F(OperatorViews, CountsWaitingOrdersByState) {
   ASSERT_TRUE(waiting.ok()) << waiting.status();
   EXPECT_FALSE(waiting->has_orders);
   EXPECT_EQ(waiting->accepted.size(), 3u) << "empty classes are listed too";
-  const base::OrderId first = order(State::kInReview);
+  const ids::OrderId first = order(State::kInReview);
   order(State::kInReview);
   order(State::kRejected);
   waiting = count_waiting_orders(database().pool(), deadline());
@@ -106,10 +106,10 @@ TEST_F(OperatorViews, ShowsShippingAddress) {
 
 // Uses the details that a customer would give over the phone.
 TEST_F(OperatorViews, SearchMatchesNameEmailAndOrderId) {
-  const base::OrderId hers = order(State::kInReview);
+  const ids::OrderId hers = order(State::kInReview);
   Claim other = new_claim("another");
   other.customer = {"Gräce O’Hopper", "grace@example.org"};
-  const base::OrderId his = claim(other).order_id;
+  const ids::OrderId his = claim(other).order_id;
   const auto search = [this](const std::string& text, std::optional<State> state = {}) {
     return page({.state = state, .search = text});
   };

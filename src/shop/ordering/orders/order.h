@@ -77,14 +77,14 @@ std::optional<ShippingClass> shipping_class_from_text(std::string_view text);
 
 // The fields of an order that the API shows to its customer. Read by Store.
 struct Order {
-  base::OrderId id;
+  ids::OrderId id;
   State state = State::kReceived;
   std::string reason;    // Empty unless rejected, failed, canceled or needs_attention.
   int64_t revision = 1;  // Increases with each state change. Used as the ETag.
   base::WallMs created_at_ms = 0;
   base::WallMs updated_at_ms = 0;
   std::vector<Line> lines;
-  base::Money total;
+  money::Money total;
   ShippingClass shipping_class = ShippingClass::kStandard;
   std::string card_brand;
   std::string card_last4;

@@ -213,7 +213,7 @@ absl::StatusOr<std::vector<OrderOfEmail>> orders_of_email(postgres::Pool& pool,
   return postgres::all<OrderOfEmail>(pool.query(kPageOfEmail, {email, after, limit}, deadline));
 }
 
-absl::StatusOr<std::string> fraud_record_of(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<std::string> fraud_record_of(postgres::Pool& pool, const ids::OrderId& order_id,
                                             base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kFraudRecord, {order_id.value}, deadline));
   if (rows.empty()) return absl::NotFoundError("no such order");

@@ -38,7 +38,7 @@ absl::StatusOr<size_t> apply_retention(postgres::Pool& pool, const RetentionBatc
                                        base::Deadline deadline);
 
 struct OrderOfEmail {
-  base::OrderId id;
+  ids::OrderId id;
   std::string customer_id;
 };
 // Returns up to `limit` orders that were placed with `email`, ignoring case, oldest first. `after`
@@ -50,7 +50,7 @@ absl::StatusOr<std::vector<OrderOfEmail>> orders_of_email(postgres::Pool& pool,
 
 // Returns what fraud detection stores about an order, as the JSON text of the view
 // fraud.published_records. Returns NotFound if the order does not exist.
-absl::StatusOr<std::string> fraud_record_of(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<std::string> fraud_record_of(postgres::Pool& pool, const ids::OrderId& order_id,
                                             base::Deadline deadline);
 
 // Order ids, oldest first.

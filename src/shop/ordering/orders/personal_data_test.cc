@@ -276,7 +276,7 @@ TEST_F(PersonalData, OnlyKeysWithoutPurchaseExpire) {
 TEST_F(PersonalData, KeyThatALaterOrderTookOverDoesNotExpire) {
   const Claim rejected = place("rejected", 2);
   Claim retry = rejected;
-  retry.order_id = base::make_order_id(clock_, random_);
+  retry.order_id = ids::make_order_id(clock_, random_);
   retry.replaces = {rejected.order_id, 1, false, 1};
   claim(retry);
   EXPECT_EQ(apply(RetentionRule::kUnsoldKeys, 1), 1u);

@@ -1,6 +1,6 @@
 #include "base/check.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "orders/rows.h"
 #include "orders/store.h"
 #include "postgres/decode.h"
@@ -40,7 +40,7 @@ constexpr Statement kDecideReview{
 
 }  // namespace
 
-absl::StatusOr<OrderForReview> Store::read_review(const base::OrderId& order_id,
+absl::StatusOr<OrderForReview> Store::read_review(const ids::OrderId& order_id,
                                                   base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);

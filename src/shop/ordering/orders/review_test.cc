@@ -10,7 +10,7 @@ namespace {
 
 class Review : public OrdersStore {
  protected:
-  base::OrderId in_review() {
+  ids::OrderId in_review() {
     const LeasedOrder leased = claim(new_claim("review" + std::to_string(++keys_)));
     Outcome waiting = outcome(leased, State::kInReview);
     waiting.card_token = "tok";
@@ -18,7 +18,7 @@ class Review : public OrdersStore {
     EXPECT_TRUE(write(waiting));
     return leased.order_id;
   }
-  OrderForReview read_for_review(const base::OrderId& id) {
+  OrderForReview read_for_review(const ids::OrderId& id) {
     auto order = store_->read_review(id, deadline());
     EXPECT_TRUE(order.ok()) << order.status();
     return order.value_or(OrderForReview{});
@@ -57,12 +57,12 @@ class Review : public OrdersStore {
 };
 
 TEST_F(Review, ReadReturnsAllFieldsNeededForSubmit) {
-  const base::OrderId id = in_review();
+  const ids::OrderId id = in_review();
   const OrderForReview order = read_for_review(id);
   EXPECT_EQ(order.state, State::kInReview);
   EXPECT_EQ(order.revision, 3);
   EXPECT_EQ(order.lines, new_claim().lines);
-  EXPECT_EQ(order.total, (base::Money{"EUR", 2599}));
+  EXPECT_EQ(order.total, (money::Money{"EUR", 2599}));
   EXPECT_EQ(order.shipping_class, ShippingClass::kExpress);
   EXPECT_EQ(order.card_token, "tok");
   EXPECT_EQ(store_->read_review({"ord_00000000000000000000000000"}, deadline()).status().code(),
@@ -70,7 +70,7 @@ TEST_F(Review, ReadReturnsAllFieldsNeededForSubmit) {
 }
 
 TEST_F(Review, ApprovalStartsNewAttemptAndLease) {
-  const base::OrderId id = in_review();
+  const ids::OrderId id = in_review();
   expire_leases();  // The checkout's lease expired long ago.
   const OrderForReview order = read_for_review(id);
   EXPECT_EQ(decide(approval(order)), 2);
@@ -99,7 +99,7 @@ TEST_F(Review, DeclinedOrderKeepsKeyAndOriginalResponse) {
 }
 
 TEST_F(Review, OneOfConcurrentDecisionsWins) {
-  const base::OrderId id = in_review();
+  const ids::OrderId id = in_review();
   const OrderForReview order = read_for_review(id);
   std::atomic<int> won{0};
   std::vector<std::thread> operators;
@@ -114,7 +114,7 @@ TEST_F(Review, OneOfConcurrentDecisionsWins) {
 }
 
 TEST_F(Review, DecisionFailsOnStaleRevisionOrDecidedOrder) {
-  const base::OrderId id = in_review();
+  const ids::OrderId id = in_review();
   const OrderForReview order = read_for_review(id);
   ReviewDecision stale = approval(order);
   ++stale.revision;
@@ -126,9 +126,9 @@ TEST_F(Review, DecisionFailsOnStaleRevisionOrDecidedOrder) {
 }
 
 TEST_F(Review, ReviewIsOverdueAfterFourDays) {
-  const base::OrderId old = in_review();
+  const ids::OrderId old = in_review();
   advance_days(3);
-  const base::OrderId young = in_review();
+  const ids::OrderId young = in_review();
   EXPECT_TRUE(store_->overdue_reviews(10, deadline())->empty());
   advance_days(1);
   const auto overdue = store_->overdue_reviews(10, deadline());
@@ -140,7 +140,7 @@ TEST_F(Review, ReviewIsOverdueAfterFourDays) {
 
 // The approval's accept_before passed while the executor was unreachable.
 TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
-  const base::OrderId approved = in_review();
+  const ids::OrderId approved = in_review();
   ReviewDecision decision = approval(read_for_review(approved));
   decision.accept_before_ms -= 1'000'000;
   ASSERT_TRUE(decide(decision));

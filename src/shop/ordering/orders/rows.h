@@ -63,7 +63,7 @@ inline void decode_column(const postgres::Row& row, std::string_view column, Shi
 // Reads the columns customer_id and created_at.
 inline void decode_column(const postgres::Row& row, std::string_view, OrderCustomer& customer) {
   customer = {std::string(row.raw("customer_id")), row.int64("created_at")};
-  if (!customer.id.empty() && !crypto::valid_customer_id(customer.id))
+  if (!customer.id.empty() && !keys::valid_customer_id(customer.id))
     row.reject("customer_id", "is malformed");
 }
 

@@ -1,8 +1,8 @@
 #include "orders/store.h"
 
 #include "base/check.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "json/json.h"
 #include "orders/rows.h"
 #include "postgres/decode.h"
@@ -51,7 +51,7 @@ std::string suggestions_json_in(const std::string& response_body) {
 
 }  // namespace
 
-absl::Status check_replayable(const base::OrderId& order_id, const StoredResponse& response) {
+absl::Status check_replayable(const ids::OrderId& order_id, const StoredResponse& response) {
   if (response.status != 202 && (response.status < 400 || response.status > 599))
     return postgres::damaged_row_error(order_id.value, "response_status", "has an invalid value");
   if (!response.body.ends_with('}') ||
@@ -70,7 +70,7 @@ Store::Store(postgres::Pool& pool)
         return end_payment_waits(decisions, deadline);
       }) {}
 
-absl::StatusOr<std::optional<LeasedOrder>> Store::retake(const base::OrderId& order_id,
+absl::StatusOr<std::optional<LeasedOrder>> Store::retake(const ids::OrderId& order_id,
                                                          int32_t attempt, base::DurationMs lease_ms,
                                                          base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
@@ -86,7 +86,7 @@ absl::StatusOr<std::optional<LeasedOrder>> Store::retake(const base::OrderId& or
   return order;
 }
 
-absl::StatusOr<bool> Store::accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
+absl::StatusOr<bool> Store::accept(const ids::OrderId& order_id, int32_t attempt, uint64_t index,
                                    const std::string& clock, base::Deadline deadline) {
   BOOKSTORE_CRASH_BEFORE(kAccept);
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -96,11 +96,11 @@ absl::StatusOr<bool> Store::accept(const base::OrderId& order_id, int32_t attemp
   return rows.affected() == 1;
 }
 
-absl::Status Store::ensure_durable(const base::OrderId& order_id, base::Deadline deadline) {
+absl::Status Store::ensure_durable(const ids::OrderId& order_id, base::Deadline deadline) {
   return pool_.query(kLockOrder, {order_id.value}, deadline).status();
 }
 
-absl::StatusOr<Order> Store::read(const base::OrderId& order_id, base::Deadline deadline) {
+absl::StatusOr<Order> Store::read(const ids::OrderId& order_id, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
   batch.add(kRead, {order_id.value});

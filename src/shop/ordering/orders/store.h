@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
+#include "money/money.h"
 #include "orders/key_decision.h"
 #include "orders/order.h"
 #include "postgres/combiner.h"
@@ -42,7 +43,7 @@ struct StoredResponse {
 };
 
 // Returns DataLoss unless `response`, which belongs to that order, can be sent again.
-absl::Status check_replayable(const base::OrderId& order_id, const StoredResponse& response);
+absl::Status check_replayable(const ids::OrderId& order_id, const StoredResponse& response);
 
 // The customer id and issue time that go into the shopper's bearer token for an order.
 struct OrderCustomer {
@@ -53,19 +54,19 @@ struct OrderCustomer {
 // A used key and the data of its order.
 struct KeyRecord {
   FoundKey found;
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int32_t attempt = 0;
   StoredResponse response;
   OrderCustomer customer;
-  base::OrderId lost_order_id = {};  // Set if found.lost_charge.
-  std::string recovery_hash = {};    // As in Claim.
+  ids::OrderId lost_order_id = {};  // Set if found.lost_charge.
+  std::string recovery_hash = {};   // As in Claim.
 };
 
 // The order whose key a new order takes over. decide_key() allows this if the old order ended
 // without a purchase (kTryAgain), or if it is still `received`, its lease has expired and the new
 // request differs (kSupersede).
 struct ReplacedOrder {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int32_t attempt = 0;
   // True for kSupersede. claim() then rejects the old order as `superseded`, or returns
   // AlreadyExists if that order is being processed again or has changed.
@@ -77,7 +78,7 @@ struct ReplacedOrder {
 
 // The input of Store::claim(): a new, priced order and the key to store with it.
 struct Claim {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   std::string key_hash;       // HMAC of the Idempotency-Key, 32 bytes.
   std::string fingerprint;    // HMAC of the canonical body, 32 bytes.
   std::string customer_key;   // HMAC of the e-mail address.
@@ -88,7 +89,7 @@ struct Claim {
   std::optional<ShippingAddress> shipping_address;
   ShippingClass shipping_class = ShippingClass::kStandard;
   std::vector<Line> lines;  // At least one; each for a different book.
-  base::Money total;
+  money::Money total;
   base::DurationMs lease_ms = 0;
   std::optional<ReplacedOrder> replaces;  // Empty if the key is new.
   std::string voucher_code = {};          // Normalised. Empty if the order has no voucher.
@@ -104,11 +105,11 @@ bool is_voucher_used_up(const absl::Status& status);
 
 // A `received` order whose lease this process holds.
 struct LeasedOrder {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int32_t attempt = 0;
   base::WallMs database_ms = 0;  // Database time when the lease was acquired.
   std::vector<Line> lines;
-  base::Money total;
+  money::Money total;
   OrderCustomer customer;
   PriceTerms terms = {};
 };
@@ -116,7 +117,7 @@ struct LeasedOrder {
 // The result of validation, stored before it is sent to anyone. Written by compare-and-set on
 // (received, attempt).
 struct Outcome {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int32_t attempt = 0;
   State to = State::kRejected;          // rejected or awaiting_payment
   std::string reason;                   // Only if rejected.
@@ -145,7 +146,7 @@ struct Outcome {
 
 // A `submitting` order whose lease this process has just acquired.
 struct TakenOverOrder {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int32_t attempt = 0;
   std::string submit_bytes;
   // The row's value, which overrides the one in submit_bytes. A takeover renews it.
@@ -155,11 +156,11 @@ struct TakenOverOrder {
 
 // An order as read for a review decision, with all fields needed to build its Submit.
 struct OrderForReview {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   State state = State::kInReview;
   int64_t revision = 0;
   std::vector<Line> lines;  // Not filled by overdue_reviews().
-  base::Money total;
+  money::Money total;
   ShippingClass shipping_class = ShippingClass::kStandard;
   std::string card_token;
   std::string clock;
@@ -167,7 +168,7 @@ struct OrderForReview {
 
 // The result of a review. Written by compare-and-set on (in_review, revision).
 struct ReviewDecision {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int64_t revision = 0;
   State to = State::kRejected;  // submitting (as attempt + 1), rejected or canceled.
   std::string reason;           // Empty if submitting.
@@ -181,7 +182,7 @@ struct ReviewDecision {
 
 // A state transition from the executor's log, at log index `index`.
 struct Transition {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   State state = State::kAccepted;
   std::string reason;
   uint64_t index = 0;
@@ -192,7 +193,7 @@ struct Transition {
 // A row that is terminal after a terminal transition was projected. It never changes again, so no
 // Submit with a later accept_before can arrive (docs/adr/0006).
 struct SettledRow {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   base::WallMs accept_before_ms = 0;
 };
 
@@ -238,7 +239,7 @@ class Store {
   absl::StatusOr<LeasedOrder> claim(const Claim& claim, base::Deadline deadline);
   // Takes a new lease, as attempt + 1, on a `received` order whose lease has expired, so that the
   // caller can validate it again.
-  absl::StatusOr<std::optional<LeasedOrder>> retake(const base::OrderId& order_id, int32_t attempt,
+  absl::StatusOr<std::optional<LeasedOrder>> retake(const ids::OrderId& order_id, int32_t attempt,
                                                     base::DurationMs lease_ms,
                                                     base::Deadline deadline);
 
@@ -252,7 +253,7 @@ class Store {
                                                           base::Deadline deadline);
   // Changes submitting → accepted if `attempt` is still current. `index` is the executor's log
   // index of the acceptance. Also returns false if the projection got there first.
-  absl::StatusOr<bool> accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
+  absl::StatusOr<bool> accept(const ids::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
   // Takes a new lease, as attempt + 1, on the oldest `submitting` orders whose lease has expired,
   // and stores `accept_before_ms`. The caller resends their stored Submits.
@@ -265,8 +266,7 @@ class Store {
   absl::StatusOr<int64_t> reject_abandoned(size_t limit, base::Deadline deadline);
 
   // Reads an order in any state. Returns NotFound if it does not exist.
-  absl::StatusOr<OrderForReview> read_review(const base::OrderId& order_id,
-                                             base::Deadline deadline);
+  absl::StatusOr<OrderForReview> read_review(const ids::OrderId& order_id, base::Deadline deadline);
   // Returns up to `limit` orders that have been in review for over four days, most overdue first.
   // Damaged orders are included, because declining needs only the id, revision and clock.
   absl::StatusOr<std::vector<OrderForReview>> overdue_reviews(size_t limit,
@@ -278,10 +278,10 @@ class Store {
 
   // Waits until the order's row is as durable as our own commits, even if its writer never received
   // an acknowledgement. It takes a row lock, which is a write and therefore waits for the standby.
-  absl::Status ensure_durable(const base::OrderId& order_id, base::Deadline deadline);
+  absl::Status ensure_durable(const ids::OrderId& order_id, base::Deadline deadline);
 
   // Returns NotFound if the order does not exist.
-  absl::StatusOr<Order> read(const base::OrderId& order_id, base::Deadline deadline);
+  absl::StatusOr<Order> read(const ids::OrderId& order_id, base::Deadline deadline);
 
   // Applies the transitions that classify_projection() allows, in one transaction. Only the newest
   // transition of each order is used. CHECK-fails for more than kBatchMax transitions. Returns

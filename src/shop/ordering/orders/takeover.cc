@@ -1,5 +1,5 @@
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "orders/rows.h"
 #include "orders/store.h"
 #include "postgres/decode.h"

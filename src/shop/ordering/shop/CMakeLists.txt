@@ -11,7 +11,7 @@ bookstore_library(NAME shop_core LAYER 1
   DEPS base
   EXTERNAL absl)
 
-bookstore_test(NAME shop_core_test LABELS fast pure DEPS shop_core EXTERNAL rapidcheck
+bookstore_test(NAME shop_core_test LABELS fast pure DEPS money shop_core EXTERNAL rapidcheck
   SRCS payment_provider_test.cc
        pricing/cart_test.cc pricing/parts_test.cc
        settings/settings_test.cc

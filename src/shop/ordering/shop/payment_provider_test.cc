@@ -39,7 +39,7 @@ TEST(PaymentProvider, EveryStripeCurrencyHasTheMinorUnitOfIso4217) {
     const auto letter = [](int index) { return static_cast<char>('A' + index % 26); };
     const std::string code = {letter(number / 676), letter(number / 26), letter(number)};
     if (!charge_limits(PaymentProvider::kStripeLive, code)) continue;
-    EXPECT_EQ(base::currency_decimals(code), zero_decimal.find(code) == std::string::npos ? 2 : 0)
+    EXPECT_EQ(money::currency_decimals(code), zero_decimal.find(code) == std::string::npos ? 2 : 0)
         << code;
   }
   EXPECT_FALSE(charge_limits(PaymentProvider::kStripeLive, "ISK").has_value());

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "ids/ids.h"
 #include "base/random.h"
+#include "ids/ids.h"
 #include "orders/id_bound.h"
 #include "tests/fakes/postgres/test_database.h"
 
@@ -60,7 +60,7 @@ class AuditTest : public testing::Test {
     ASSERT_TRUE(done.ok()) << done.status();
   }
   std::string new_order(const std::string& state, const std::string& reason = "") {
-    const std::string id = base::make_order_id(database_->clock(), random_).value;
+    const std::string id = ids::make_order_id(database_->clock(), random_).value;
     sql(kOrder, {id, state, reason});
     return id;
   }
@@ -447,7 +447,7 @@ TEST_F(AuditTest, DetectsFenceAboveHighestAndDisabledGuard) {
 }
 
 TEST_F(AuditTest, NamesCaptureWithoutOrderUntilLostOrderIsResolved) {
-  const std::string id = base::make_order_id(database_->clock(), random_).value;
+  const std::string id = ids::make_order_id(database_->clock(), random_).value;
   at_provider(id, "authorise", "approved");
   at_provider(id, "capture", "approved");
   EXPECT_EQ(violated_invariants(), "orphaned");
@@ -455,7 +455,7 @@ TEST_F(AuditTest, NamesCaptureWithoutOrderUntilLostOrderIsResolved) {
   EXPECT_EQ(violated_invariants(), "lost");
   sql({"UPDATE orders.lost_order SET resolved_at = now(), note = 'refunded'"});
   EXPECT_EQ(violated_invariants(), "");
-  sql(kLostOrder, {base::make_order_id(database_->clock(), random_).value, false});
+  sql(kLostOrder, {ids::make_order_id(database_->clock(), random_).value, false});
   EXPECT_EQ(violated_invariants(), "lost");
 }
 

@@ -7,8 +7,8 @@
 
 #include "base/file.h"
 #include "base/status.h"
-#include "checkers/required_order.h"
 #include "causality/shiviz.h"
+#include "checkers/required_order.h"
 #include "json/json.h"
 #include "terminal/console.h"
 
@@ -53,7 +53,7 @@ std::string validate_log(const causality::ShivizLog& log, bool& complete) {
   // An empty timeline is incomplete: its events are not stored yet, and it would pass vacuously.
   complete = log.executions.at(0).comments.empty() && !log.executions[0].events.empty();
   if (!complete) return "";
-  const auto broken = causality::find_order_violations(log.executions[0].events);
+  const auto broken = checkers::find_order_violations(log.executions[0].events);
   return broken.empty() ? "" : broken.front();
 }
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "ids/ids.h"
 #include "base/status.h"
 #include "causality/vector_clock.h"
 #include "contracts/methods.h"
 #include "fulfilment/store.h"
+#include "ids/ids.h"
 #include "orders/operator_view.h"
 #include "orders/store.h"
 #include "postgres/decode.h"
@@ -41,7 +41,7 @@ constexpr postgres::Statement kResubmittedOrders{R"(
 constexpr size_t kResubmittedLinesMax = 100;
 
 struct EncodedColumns {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   std::optional<int> response_status;
   std::string response_body;
   std::optional<std::string> submit_bytes;
@@ -69,7 +69,7 @@ void check_participant(const postgres::Row& row, DamagedOrders& damaged) {
 
 absl::Status check_page(postgres::Pool& pool, const std::vector<orders::ListedOrder>& page,
                         base::Deadline deadline, DamagedOrders& damaged) {
-  std::vector<base::OrderId> ids;
+  std::vector<ids::OrderId> ids;
   std::vector<std::string_view> id_texts;
   for (const orders::ListedOrder& order : page) {
     if (!order.damage.empty()) damaged.emplace(order.id.value, absl::DataLossError(order.damage));
@@ -118,7 +118,7 @@ absl::Status check_unfinished_orders(postgres::Pool& pool, base::Deadline deadli
                                  row.reject("card_token", "is missing or too long");
                                const std::vector<std::string> book_ids = row.texts("book_ids");
                                if (book_ids.empty() || book_ids.size() > kResubmittedLinesMax ||
-                                   !std::ranges::all_of(book_ids, base::valid_book_id))
+                                   !std::ranges::all_of(book_ids, ids::valid_book_id))
                                  row.reject("order_line", "is missing or invalid");
                              });
 }

@@ -54,7 +54,7 @@ void print_preview(const ImportReport& report, terminal::Console& console) {
     rows.push_back({short_cell(book.id), short_cell(book.title),
                     short_cell(absl::StrJoin(book.authors, "; ")),
                     short_cell(std::string(catalogue::name_of(book.condition))),
-                    short_cell(base::format_money(book.price)),
+                    short_cell(money::format_money(book.price)),
                     short_cell(row.stock ? std::to_string(*row.stock) : "-")});
   }
   if (rows.empty()) return;

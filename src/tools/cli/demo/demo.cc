@@ -4,10 +4,10 @@
 #include <chrono>
 #include <thread>
 
-#include "ids/ids.h"
 #include "base/status.h"
 #include "cli/audit/causality_check.h"
 #include "cli/commands.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "terminal/console.h"
 
@@ -146,7 +146,7 @@ class Demo {
     }
   }
 
-  std::string new_key() { return "demo-" + base::make_ulid(clock_, random_); }
+  std::string new_key() { return "demo-" + ids::make_ulid(clock_, random_); }
 
   // Describes an error response, e.g. "422 card_invalid, /card/number luhn_failed".
   std::string describe_error(const http::Response& response) {

@@ -135,7 +135,7 @@ std::string DemoLoad::choose_book() {
 
 std::string DemoLoad::buy(std::vector<std::unique_ptr<http::Client>>& clients, size_t& client_index,
                           const std::string& body) {
-  const std::string key = "demo-load-" + base::make_ulid(clock_, random_);
+  const std::string key = "demo-load-" + ids::make_ulid(clock_, random_);
   const base::Deadline deadline = base::Deadline::after(clock_, kPurchaseTimeoutMs);
   do {
     const auto response = clients[client_index]->request(

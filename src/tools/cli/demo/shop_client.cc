@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "ids/ids.h"
 #include "base/status.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "postgres/decode.h"
 #include "validation/card.h"
@@ -46,7 +46,7 @@ std::string make_card_number(base::Random& random, std::string prefix, size_t di
   std::string number = std::move(prefix);
   while (number.size() + 1 < digits) number += static_cast<char>('0' + random.below(10));
   number += '0';
-  while (!transaction_verification::luhn_valid(number)) ++number.back();
+  while (!validation::luhn_valid(number)) ++number.back();
   return number;
 }
 
@@ -58,7 +58,7 @@ Shopper make_shopper(const base::Clock& clock, base::Random& random) {
   static constexpr std::array kStreets = {"Lindenstrasse", "Bergweg", "Gartenstrasse", "Uferweg"};
   Shopper shopper;
   shopper.name = std::string(pick(kFirst, random)) + " " + pick(kLast, random);
-  std::string mailbox = base::make_ulid(clock, random);
+  std::string mailbox = ids::make_ulid(clock, random);
   for (char& c : mailbox)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   shopper.email = mailbox + "@example.org";

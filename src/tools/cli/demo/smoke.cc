@@ -3,9 +3,9 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "cli/demo/demo.h"
+#include "ids/ids.h"
 #include "json/json.h"
 
 namespace bookstore::cli {
@@ -90,7 +90,7 @@ struct PaymentCheck {
     body["payment"] = json::Object{{"method", payment_method}};
     body["expected_total"] = *total;
     body["shipping_class"] = text_at(quote, "/shipping_class");
-    const std::string key = "check-" + base::make_ulid(clock, random);
+    const std::string key = "check-" + ids::make_ulid(clock, random);
     const auto send = [&] {
       return successful_body("POST /v1/checkout", shop.checkout(json::write(body), key));
     };
@@ -171,7 +171,7 @@ absl::StatusOr<std::string> buy_one_book(ShopClient& shop, const base::Clock& cl
   BOOKSTORE_ASSIGN_OR_RETURN(const auto provider, read_payment_provider(shop));
   if (provider != shop::PaymentProvider::kSandbox) return "";
   const std::string body = checkout_body(make_shopper(clock, random), {book_id, 1});
-  const std::string key = "smoke-" + base::make_ulid(clock, random);
+  const std::string key = "smoke-" + ids::make_ulid(clock, random);
   const auto place = [&] { return successful_body("POST /v1/checkout", shop.checkout(body, key)); };
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value placed,
                              retry_while_unavailable(clock, deadline, place));

@@ -19,8 +19,8 @@
 #include "base/status.h"
 #include "cli/command_summary.h"
 #include "cli/operators/record_command.h"
-#include "keys/platform_key.h"
 #include "json/json.h"
+#include "keys/platform_key.h"
 #include "platform/options.h"
 #include "platform/os/fd.h"
 #include "platform/postgres/database_checks.h"
@@ -70,7 +70,7 @@ struct KeysOptions {
 };
 
 // Changes the key and returns a description for the audit log.
-using KeyChange = std::function<absl::StatusOr<std::string>(crypto::PlatformKey&)>;
+using KeyChange = std::function<absl::StatusOr<std::string>(keys::PlatformKey&)>;
 
 // Locks a private file in the folder. A lock on the key file would be lost when that is replaced,
 // and any user could take a lock on the folder.
@@ -100,18 +100,18 @@ absl::Status replace_key_file(const std::filesystem::path& file, const crypto::S
 }
 
 absl::StatusOr<std::string> change_key_files(const KeysOptions& options, const KeyChange& change) {
-  if (options.key_file.empty() && crypto::platform_key_is_in_environment()) {
+  if (options.key_file.empty() && keys::platform_key_is_in_environment()) {
     return absl::FailedPreconditionError(absl::StrCat(
-        crypto::kPlatformKeyVariable,
+        keys::kPlatformKeyVariable,
         " overrides the key file; write its value to a file and pass that with --key-file"));
   }
   std::error_code ignored;  // loading reports an inaccessible file
   const auto file = std::filesystem::weakly_canonical(absolute(options.file()), ignored);
   BOOKSTORE_ASSIGN_OR_RETURN(const platform::Fd lock, lock_key_folder(file.parent_path()));
-  BOOKSTORE_ASSIGN_OR_RETURN(crypto::PlatformKey key, crypto::load_platform_key_file(file));
+  BOOKSTORE_ASSIGN_OR_RETURN(keys::PlatformKey key, keys::load_platform_key_file(file));
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string description, change(key));
   if (options.fraud) {
-    const crypto::Secret text(base::to_hex(crypto::random_bytes(crypto::kPlatformKeySize)) + "\n");
+    const crypto::Secret text(base::to_hex(crypto::random_bytes(keys::kPlatformKeySize)) + "\n");
     BOOKSTORE_RETURN_IF_ERROR(replace_key_file(options.fraud_file(), text));
   }
   BOOKSTORE_RETURN_IF_ERROR(replace_key_file(file, key.to_text()));
@@ -134,7 +134,7 @@ absl::Status change_keys(const KeysOptions& options, const std::string& action,
 // Without a state folder, the keys are not known.
 absl::Status check_key_source(const KeysOptions& options) {
   std::error_code error;
-  if (!options.key_file.empty() || crypto::platform_key_is_in_environment() ||
+  if (!options.key_file.empty() || keys::platform_key_is_in_environment() ||
       exists(options.state, error) || error)
     return absl::OkStatus();
   return absl::NotFoundError(options.state.string() +
@@ -144,13 +144,13 @@ absl::Status check_key_source(const KeysOptions& options) {
 
 int list_keys(const KeysOptions& options) {
   const auto key = options.key_file.empty()
-                       ? crypto::load_platform_key(options.file(), crypto::IfMissing::kFail)
-                       : crypto::load_platform_key_file(options.file());
+                       ? keys::load_platform_key(options.file(), keys::IfMissing::kFail)
+                       : keys::load_platform_key_file(options.file());
   if (!key.ok()) return terminal::fail(key.status());
   const uint32_t signing = key->signing_version(base::SystemClock().wall_ms()).number;
   json::Array versions;
   std::vector<std::vector<terminal::Cell>> rows;
-  for (const crypto::PlatformKey::Version& version : key->versions()) {
+  for (const keys::PlatformKey::Version& version : key->versions()) {
     const char* const state = version.number < signing    ? "verifying"
                               : version.number == signing ? "signing"
                                                           : "pending";
@@ -174,9 +174,9 @@ int rotate_keys(const KeysOptions& options) {
   const base::WallMs signs_from_ms =
       base::SystemClock().wall_ms() + base::DurationMs{options.delay_seconds} * 1'000;
   const absl::Status status = change_keys(
-      options, "keys.rotate", [&](crypto::PlatformKey& key) -> absl::StatusOr<std::string> {
+      options, "keys.rotate", [&](keys::PlatformKey& key) -> absl::StatusOr<std::string> {
         BOOKSTORE_RETURN_IF_ERROR(key.add_version(
-            crypto::Secret(crypto::random_bytes(crypto::kPlatformKeySize)), signs_from_ms));
+            crypto::Secret(crypto::random_bytes(keys::kPlatformKeySize)), signs_from_ms));
         return absl::StrCat("version ", key.versions().back().number,
                             options.fraud ? " and the fraud key" : "");
       });
@@ -193,7 +193,7 @@ int rotate_keys(const KeysOptions& options) {
 
 int retire_keys(const KeysOptions& options) {
   const absl::Status status = change_keys(
-      options, "keys.retire", [&](crypto::PlatformKey& key) -> absl::StatusOr<std::string> {
+      options, "keys.retire", [&](keys::PlatformKey& key) -> absl::StatusOr<std::string> {
         std::vector<uint32_t> numbers = options.versions;
         if (numbers.empty()) {
           for (const auto& version : key.versions()) numbers.push_back(version.number);
@@ -215,8 +215,8 @@ absl::Status reset_key(const KeysOptions& options) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string stored,
                              platform::stored_key_check(*connection, deadline));
   terminal::Console console(stdout);
-  const auto key = crypto::load_platform_key(options.key_file, crypto::IfMissing::kFail);
-  if (stored.empty() || (key.ok() && stored == crypto::key_check_value(*key))) {
+  const auto key = keys::load_platform_key(options.key_file, keys::IfMissing::kFail);
+  if (stored.empty() || (key.ok() && stored == keys::key_check_value(*key))) {
     console.line("the database is not bound to another key; nothing was reset");
     return absl::OkStatus();
   }

@@ -7,10 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/file.h"
-#include "money/money.h"
 #include "cli/command_summary.h"
 #include "documents/templates.h"
 #include "json/json.h"
+#include "money/money.h"
 #include "shop/settings/settings_file.h"
 #include "terminal/console.h"
 
@@ -84,7 +84,7 @@ std::string delivery_price_text(const std::string& currency, const shop::Deliver
     return price.price_minor == 0
                ? "any currency free"
                : absl::StrCat("any currency ", price.price_minor, " minor units");
-  const auto amount = [&](int64_t minor) { return base::format_amount({currency, minor}); };
+  const auto amount = [&](int64_t minor) { return money::format_amount({currency, minor}); };
   std::string text = currency + " " + amount(price.price_minor);
   if (price.free_from_minor)
     absl::StrAppend(&text, " (", price.floor_minor == 0 ? "free" : amount(price.floor_minor),

@@ -7,9 +7,9 @@
 #include "cli/commands.h"
 #include "cli/demo/shop_client.h"
 #include "cli/local/readiness_text.h"
-#include "keys/platform_key.h"
 #include "http/client.h"
 #include "json/json.h"
+#include "keys/platform_key.h"
 #include "platform/os/procfs.h"
 #include "platform/service_specs.h"
 #include "platform/state/endpoints.h"
@@ -140,7 +140,7 @@ std::vector<Row> inspect_services(std::vector<platform::ServiceView> views,
 std::string key_issue(const platform::Endpoints& endpoints, pid_t supervisor) {
   std::error_code ignored;
   if (endpoints.key_file.empty() || std::filesystem::exists(endpoints.key_file, ignored)) return "";
-  const std::string assignment = absl::StrCat(crypto::kPlatformKeyVariable, "=");
+  const std::string assignment = absl::StrCat(keys::kPlatformKeyVariable, "=");
   std::ifstream environment(absl::StrCat("/proc/", supervisor, "/environ"));
   for (std::string entry; std::getline(environment, entry, '\0');)
     if (entry.starts_with(assignment) && entry != assignment) return "";

@@ -1,6 +1,5 @@
 #include <algorithm>
 
-#include "ids/ids.h"
 #include "base/status.h"
 #include "cli/admin_client.h"
 #include "cli/commands.h"
@@ -9,6 +8,7 @@
 #include "cli/orders/order_trace.h"
 #include "cli/orders/orders_command.h"
 #include "cli/orders/override_periods.h"
+#include "ids/ids.h"
 #include "platform/state/state_dir.h"
 #include "telemetry/log_parser.h"
 #include "terminal/console.h"
@@ -170,7 +170,7 @@ void print_trace(const std::vector<std::string>& summary, const std::vector<Trac
 }  // namespace
 
 int explain_order(const AdminOptions& shop, const std::string& order_id, bool as_json) {
-  if (!base::parse_order_id(order_id)) {
+  if (!ids::parse_order_id(order_id)) {
     terminal::fail("'" + order_id +
                    "' is not a full order id (ord_…); search by id suffix or customer name with "
                    "'./bookstore orders find'");

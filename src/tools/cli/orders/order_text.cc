@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "money/money.h"
 #include "base/text/utf8.h"
 #include "json/json.h"
+#include "money/money.h"
 #include "terminal/local_time.h"
 
 namespace bookstore::cli {
@@ -59,7 +59,7 @@ std::string money_of(const json::Value* money) {
   const json::Value* minor = at(*money, "/minor");
   if (minor == nullptr || !minor->is_int64()) return "";
   const std::string currency = text_of(at(*money, "/currency"));
-  return base::format_amount({currency, minor->get_int64()}) + " " + currency;
+  return money::format_amount({currency, minor->get_int64()}) + " " + currency;
 }
 
 // Returns a text such as "0.62 EUR at 7%, 0.19 EUR at 19% (DE, included)".

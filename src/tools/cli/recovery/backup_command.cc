@@ -106,9 +106,9 @@ absl::StatusOr<BackupManifest> create_backup(const BackupOptions& options, const
 std::string key_backup_advice(const BackupOptions& options, const BackupManifest& manifest) {
   const std::string advice = "The platform key is not in the backup, and 'restore' needs it. ";
   const fs::path file = platform::StateDir(options.state).key_file();
-  const auto key = crypto::load_platform_key_file(file);
+  const auto key = keys::load_platform_key_file(file);
   const std::string& expected = manifest.contents.key_check;
-  if (key.ok() && (expected.empty() || crypto::key_check_value(*key) == expected))
+  if (key.ok() && (expected.empty() || keys::key_check_value(*key) == expected))
     return advice + "Back up " + file.string() + " separately.";
   return advice + "It is not in " + file.string() +
          "; back up the orchestrators' --key-file or BOOKSTORE_PLATFORM_KEY separately.";

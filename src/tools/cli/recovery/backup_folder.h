@@ -26,7 +26,7 @@ struct DatabaseContents {
   int64_t tables = 0;
   int64_t schema_version = 0;             // newest migration; 0 if it is not a shop's database
   std::string cluster_id;                 // empty if there is none
-  std::string key_check;                  // crypto::key_check_value(); empty if there is none
+  std::string key_check;                  // keys::key_check_value(); empty if there is none
   std::map<std::string, int64_t> orders;  // number of orders by state
 
   int64_t order_count() const;

@@ -43,8 +43,8 @@ class BackupTest : public testing::Test {
     fs::create_directories(root_);
     fs::permissions(root_, fs::perms(0755));
     live_.emplace();
-    ASSERT_TRUE(crypto::create_key_file(key_).ok());
-    const std::string check_value = crypto::key_check_value(*crypto::load_platform_key_file(key_));
+    ASSERT_TRUE(keys::create_key_file(key_).ok());
+    const std::string check_value = keys::key_check_value(*keys::load_platform_key_file(key_));
     value(url(), "SELECT orders.remember_key_check('" + check_value + "') AS value");
     value(url(), kCompletedOrder);
     const std::string books = *base::read_file(BOOKSTORE_SOURCE_DIR "/data/catalogue.csv");
@@ -182,7 +182,7 @@ TEST_F(BackupTest, ExecutorLogsPreventUseOfEmptyDatabaseAndCreationOfKey) {
 
 TEST_F(BackupTest, RestoreChangesNothingWithWrongKeyNewerSchemaOrDamagedArchive) {
   ASSERT_EQ(back_up(), "");
-  ASSERT_TRUE(crypto::create_key_file(root_ / "other").ok());
+  ASSERT_TRUE(keys::create_key_file(root_ / "other").ok());
   EXPECT_THAT(restore({.backup = backup_, .key = root_ / "other"}), HasSubstr("is not the key"));
   BackupManifest newer = *open_backup(backup_, stop_);
   ++newer.contents.schema_version;

@@ -72,7 +72,7 @@ absl::StatusOr<ReconcileOptions> with_addresses(ReconcileOptions options) {
 std::string explanation_of(const OrderPlan& order) {
   std::string text = order.explanation;
   if (order.lost && order.lost->charged)
-    text += " (" + base::format_money(order.lost->amount) + ")";
+    text += " (" + money::format_money(order.lost->amount) + ")";
   return order.void_first ? text + "; its authorisation will be voided" : text;
 }
 
@@ -137,7 +137,7 @@ void print_unresolved(const std::vector<UnresolvedOrder>& unresolved) {
                     {lost.charged          ? "yes"
                      : lost.charge_unknown ? "unknown"
                                            : "no"},
-                    {lost.amount.currency.empty() ? "unknown" : base::format_money(lost.amount)},
+                    {lost.amount.currency.empty() ? "unknown" : money::format_money(lost.amount)},
                     {lost.items.empty() ? "unknown" : lost.items},
                     {remedy_for(lost)}});
   }

@@ -130,7 +130,7 @@ Operations missing_ledger_entries(const Facts& order) {
       continue;
     if (order.row && approved(operation) && operation.amount != order.row->amount) {
       operation.outcome = Outcome::kAmountMismatch;
-      operation.reason = "approved " + base::format_money(operation.amount) + " instead";
+      operation.reason = "approved " + money::format_money(operation.amount) + " instead";
     }
     if (order.row) operation.amount = order.row->amount;  // the ledger has the requested amount
     missing.emplace(step, std::move(operation));

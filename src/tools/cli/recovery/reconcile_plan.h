@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "money/money.h"
 #include "inventory/participant.h"
 #include "inventory/stock.h"
+#include "money/money.h"
 #include "orders/state.h"
 #include "payment/participant.h"
 
@@ -31,7 +31,7 @@ struct StoredOrder {
   int64_t revision = 0;
   uint64_t executor_index = 0;
   std::string key_hash = {};
-  base::Money amount = {};
+  money::Money amount = {};
   std::vector<Line> lines = {};
   bool has_card = true;  // payment's vault has the order's card
 };
@@ -42,7 +42,7 @@ struct LoggedOrder {
   std::string reason = {};
   uint64_t index = 0;
   bool abort_decided = false;
-  base::Money amount = {};       // empty if the log no longer has it
+  money::Money amount = {};      // empty if the log no longer has it
   std::vector<Line> lines = {};  // likewise
 };
 
@@ -50,7 +50,7 @@ struct LoggedOrder {
 struct Operation {
   Outcome outcome = Outcome::kUnknown;
   std::string reason = {};
-  base::Money amount = {};
+  money::Money amount = {};
   bool closed = false;        // provider only: the authorisation can no longer be captured
   std::string key_hash = {};  // provider only; may be empty
   // Provider only: the PaymentIntent. An authorisation has
@@ -63,7 +63,7 @@ using Operations = std::map<std::string, Operation, std::less<>>;  // by step, s
 struct LostOrder {
   bool charged = false;
   std::string key_hash = {};  // empty if unknown
-  base::Money amount = {};    // empty if unknown
+  money::Money amount = {};   // empty if unknown
   std::string items = {};     // "2 x BOOK, 1 x BOOK"; empty if unknown
   std::string source = {};    // "provider" or "log"
   std::string cause = {};

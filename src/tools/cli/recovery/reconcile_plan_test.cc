@@ -11,7 +11,7 @@ namespace {
 using orders::State;
 using ::testing::HasSubstr;
 
-const base::Money kPrice{"EUR", 940};
+const money::Money kPrice{"EUR", 940};
 const Operation kApproved{
     .outcome = Outcome::kApproved, .amount = kPrice, .key_hash = "key", .intent_id = "pi_1"};
 const Operations kAuthorised = {{"authorise", kApproved}};

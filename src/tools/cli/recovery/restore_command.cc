@@ -183,20 +183,19 @@ class Restore {
 
   absl::Status check_key() {
     const fs::path file = options_.key.empty() ? state_.key_file() : options_.key;
-    const auto key = options_.key.empty()
-                         ? crypto::load_platform_key(file, crypto::IfMissing::kFail)
-                         : crypto::load_platform_key_file(file);
+    const auto key = options_.key.empty() ? keys::load_platform_key(file, keys::IfMissing::kFail)
+                                          : keys::load_platform_key_file(file);
     const std::string advice =
         "; pass the shop's platform key with --key FILE, or --without-key "
         "if it is lost";
     if (!key.ok()) return absl::FailedPreconditionError(base::str(key.status().message()) + advice);
-    const std::string check_value = crypto::key_check_value(*key);
+    const std::string check_value = keys::key_check_value(*key);
     if (!contents_.key_check.empty() && contents_.key_check != check_value)
       return absl::FailedPreconditionError("the key in " + file.string() +
                                            " is not the key of this database" + advice);
-    const auto present = crypto::load_platform_key_file(state_.key_file());
+    const auto present = keys::load_platform_key_file(state_.key_file());
     if (!options_.key.empty() &&
-        !(present.ok() && crypto::key_check_value(*present) == check_value)) {
+        !(present.ok() && keys::key_check_value(*present) == check_value)) {
       BOOKSTORE_ASSIGN_OR_RETURN(std::string text, base::read_file(file));
       new_key_.emplace(std::move(text));
     }
@@ -291,7 +290,7 @@ class Restore {
   // Returns the versions in the state folder's key file that the restored audit log shows as
   // retired.
   std::string revived_key_versions() const {
-    const auto key = crypto::load_platform_key_file(state_.key_file());
+    const auto key = keys::load_platform_key_file(state_.key_file());
     std::vector<uint32_t> revived;
     for (const absl::string_view text : absl::StrSplit(retired_keys_, ',')) {
       if (uint32_t number = 0;

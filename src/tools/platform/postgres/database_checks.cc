@@ -91,10 +91,10 @@ absl::Status reset_platform_key(postgres::Connection& connection,
   BOOKSTORE_ASSIGN_OR_RETURN(
       const std::string purchases,
       read_if_exists(connection, "orders.orders", kRecentPurchases, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const crypto::PlatformKey key,
-                             crypto::load_platform_key(key_file, crypto::IfMissing::kCreate));
+  BOOKSTORE_ASSIGN_OR_RETURN(const keys::PlatformKey key,
+                             keys::load_platform_key(key_file, keys::IfMissing::kCreate));
   BOOKSTORE_RETURN_IF_ERROR(
-      connection.query(kReplaceKeyCheck, {crypto::key_check_value(key)}, deadline).status());
+      connection.query(kReplaceKeyCheck, {keys::key_check_value(key)}, deadline).status());
   console.line(absl::StrCat(
       "the platform key was reset; back up ", key_file.string(),
       " now. Earlier backups still need the old key.\n"
@@ -116,9 +116,8 @@ absl::Status ensure_platform_key(const StateDir& state, const std::string& url, 
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
                              postgres::Connection::open(url, clock, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string stored, stored_key_check(*connection, deadline));
-  const bool from_variable = crypto::platform_key_is_in_environment();
-  const std::string source =
-      from_variable ? crypto::kPlatformKeyVariable : state.key_file().string();
+  const bool from_variable = keys::platform_key_is_in_environment();
+  const std::string source = from_variable ? keys::kPlatformKeyVariable : state.key_file().string();
   std::error_code ignored;
   const bool missing = !from_variable && !std::filesystem::exists(state.key_file(), ignored);
   if (missing && stored.empty() && !reset)
@@ -131,10 +130,9 @@ absl::Status ensure_platform_key(const StateDir& state, const std::string& url, 
                                          "from your key backup, with mode 600" +
                                          kResetAdvice);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const crypto::PlatformKey key,
-      crypto::load_platform_key(state.key_file(), crypto::IfMissing::kCreate));
-  if (stored.empty() || stored == crypto::key_check_value(key)) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const keys::PlatformKey key,
+                             keys::load_platform_key(state.key_file(), keys::IfMissing::kCreate));
+  if (stored.empty() || stored == keys::key_check_value(key)) {
     if (reset) console.line("the database accepts the key in " + source + "; nothing was reset");
     return absl::OkStatus();
   }

@@ -106,7 +106,7 @@ absl::Status ensure_key_file(const std::filesystem::path& path) {
                                          "; chmod 600 it, and replace the key if it was exposed");
     return absl::OkStatus();
   }
-  return crypto::create_key_file(path);
+  return keys::create_key_file(path);
 }
 
 }  // namespace bookstore::platform

@@ -1,8 +1,8 @@
 #include "orchestrator/admin_api/books/edit_routes.h"
 
-#include "ids/ids.h"
 #include "base/status.h"
 #include "catalogue/import/import.h"
+#include "ids/ids.h"
 #include "json/json.h"
 #include "orchestrator/admin_api/action_request.h"
 #include "orchestrator/admin_api/books/book_record.h"
@@ -108,7 +108,7 @@ void add_book_edit_routes(AdminRouter& router, const RouteContext& context) {
     router.add_blocking(method, "/admin/v1/books/{id}",
                         [&context, handler](const std::shared_ptr<http::Exchange>& exchange) {
                           const std::string book_id = exchange->request().path_param("id");
-                          if (!base::valid_book_id(book_id))
+                          if (!ids::valid_book_id(book_id))
                             return respond_error(*exchange, "no_such_book");
                           handler(context, *exchange, book_id);
                         });

@@ -23,12 +23,12 @@ void add_fraud_model_routes(AdminRouter& router, const RouteContext& context);
 // Records the finding of the reviewer `by` as the order's label. Returns FAILED_PRECONDITION,
 // with a message for the reviewer, if the label is refused. Blocks.
 absl::Status record_review_label(const RouteContext& context, const http::Exchange& exchange,
-                                 const base::OrderId& order_id, bool is_fraud,
+                                 const ids::OrderId& order_id, bool is_fraud,
                                  const std::string& by);
 
 // Labels a disputed order as a chargeback, unless it already has a fraud label. If `disputed` is
 // false, withdraws a label that this function has stored. Idempotent. Blocks.
-absl::Status update_dispute_label(const RouteContext& context, const base::OrderId& order_id,
+absl::Status update_dispute_label(const RouteContext& context, const ids::OrderId& order_id,
                                   bool disputed);
 
 }  // namespace bookstore::orchestrator

@@ -6,9 +6,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "catalogue/import/text_encoding.h"
+#include "ids/ids.h"
 #include "learning/data_file.h"
 #include "orchestrator/admin_api/fraud/fraud_json.h"
 
@@ -39,7 +39,7 @@ absl::StatusOr<contracts::fraud::Label> parse_label_row(const DataFile::Row& row
   const auto lower_case = [&row](size_t column) {
     return absl::AsciiStrToLower(std::string(row.text(column)));
   };
-  const auto order_id = base::parse_order_id(row.text(columns.order_id));
+  const auto order_id = ids::parse_order_id(row.text(columns.order_id));
   if (!order_id) return row.error(columns.order_id, "expected a complete order id (ord_…)");
   const auto is_fraud = parse_is_fraud(lower_case(columns.label));
   if (!is_fraud) return row.error(columns.label, "expected fraud or genuine");

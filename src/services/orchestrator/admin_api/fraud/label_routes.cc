@@ -64,7 +64,7 @@ http::Response label_report(const PutLabelsReply& reply, bool dry_run) {
 // --- One order ---
 
 void show_assessment(const RouteContext& context, const ExchangePtr& exchange,
-                     const base::OrderId& order_id) {
+                     const ids::OrderId& order_id) {
   if (!require_order(context, *exchange, order_id)) return;
   contracts::fraud::GetAssessmentRequest request;
   request.set_order_id(order_id.value);
@@ -108,7 +108,7 @@ void respond_label_error(http::Exchange& exchange, const contracts::fraud::Label
 }
 
 void set_label(const RouteContext& context, const ExchangePtr& exchange,
-               const base::OrderId& order_id) {
+               const ids::OrderId& order_id) {
   PutLabelsRequest request;
   contracts::fraud::Label& label = *request.add_labels()->mutable_label();
   label.set_order_id(order_id.value);
@@ -128,7 +128,7 @@ void set_label(const RouteContext& context, const ExchangePtr& exchange,
 }
 
 void withdraw_label(const RouteContext& context, const ExchangePtr& exchange,
-                    const base::OrderId& order_id) {
+                    const ids::OrderId& order_id) {
   contracts::fraud::WithdrawLabelRequest request;
   request.set_order_id(order_id.value);
   call_fraud(context, exchange, contracts::fraud::kWithdrawLabel, request,
@@ -206,7 +206,7 @@ void import_labels(const RouteContext& context, const ExchangePtr& exchange) {
 }  // namespace
 
 absl::Status record_review_label(const RouteContext& context, const http::Exchange& exchange,
-                                 const base::OrderId& order_id, bool is_fraud,
+                                 const ids::OrderId& order_id, bool is_fraud,
                                  const std::string& by) {
   PutLabelsRequest request;
   contracts::fraud::Label& label = *request.add_labels()->mutable_label();
@@ -221,7 +221,7 @@ absl::Status record_review_label(const RouteContext& context, const http::Exchan
   return absl::FailedPreconditionError(reply.errors(0).message());
 }
 
-absl::Status update_dispute_label(const RouteContext& context, const base::OrderId& order_id,
+absl::Status update_dispute_label(const RouteContext& context, const ids::OrderId& order_id,
                                   bool disputed) {
   const auto call = [&](const auto& method, const auto& request) {
     return context.fraud.call_and_wait(

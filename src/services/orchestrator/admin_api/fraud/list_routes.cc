@@ -50,10 +50,10 @@ void read_list_entry_fields(checkout::FieldReader& reader, base::WallMs now_ms,
                   "it. Give the id of an order instead.");
   } else if (request.order_id().empty() == request.value().empty()) {
     reader.reject("order_id", "required", "Give either an order id or a value.");
-  } else if (request.value().empty() && !base::parse_order_id(request.order_id())) {
+  } else if (request.value().empty() && !ids::parse_order_id(request.order_id())) {
     reader.reject("order_id", "invalid", "Must be a complete order id (ord_…).");
   } else if (!request.value().empty() && request.subject() == contracts::fraud::SUBJECT_EMAIL) {
-    if (!transaction_verification::plausible_email(request.value()))
+    if (!validation::plausible_email(request.value()))
       reader.reject("value", "invalid",
                     "Must be a whole e-mail address. A domain cannot be blocked.");
   } else if (request.value().find('/') != std::string::npos) {

@@ -58,7 +58,7 @@ void respond_outcome(const RouteContext& context, http::Exchange& exchange,
 // Returns the record of a completed order, or responds with an error and returns nullopt.
 std::optional<fulfilment::Record> require_completed_record(const RouteContext& context,
                                                            http::Exchange& exchange,
-                                                           const base::OrderId& order_id) {
+                                                           const ids::OrderId& order_id) {
   auto record = fulfilment::read_record(context.pool, order_id, fulfilment_deadline(context));
   if (record.ok() && record->order.state == orders::State::kCompleted) return *std::move(record);
   if (record.ok() || absl::IsNotFound(record.status())) {
@@ -70,7 +70,7 @@ std::optional<fulfilment::Record> require_completed_record(const RouteContext& c
 }
 
 void show_fulfilment(const RouteContext& context, http::Exchange& exchange,
-                     const base::OrderId& order_id) {
+                     const ids::OrderId& order_id) {
   const auto record = require_completed_record(context, exchange, order_id);
   if (!record) return;
   exchange.respond(
@@ -78,7 +78,7 @@ void show_fulfilment(const RouteContext& context, http::Exchange& exchange,
 }
 
 void post_shipment(const RouteContext& context, http::Exchange& exchange,
-                   const base::OrderId& order_id) {
+                   const ids::OrderId& order_id) {
   const std::string body = canonical_body_of(exchange.request());
   fulfilment::Target target{order_id};
   fulfilment::ShipmentRequest request;
@@ -112,7 +112,7 @@ void preview_refund(const RouteContext& context, http::Exchange& exchange,
 }
 
 void post_refund(const RouteContext& context, http::Exchange& exchange,
-                 const base::OrderId& order_id) {
+                 const ids::OrderId& order_id) {
   const std::string body = canonical_body_of(exchange.request());
   fulfilment::Target target{order_id};
   fulfilment::RefundRequest request;
@@ -133,7 +133,7 @@ void post_refund(const RouteContext& context, http::Exchange& exchange,
 }
 
 void post_withdrawal_closure(const RouteContext& context, http::Exchange& exchange,
-                             const base::OrderId& order_id) {
+                             const ids::OrderId& order_id) {
   fulfilment::Target target{order_id};
   if (!read_body_fields(exchange,
                         [&](auto& reader) { target.version = read_order_version(reader); }))

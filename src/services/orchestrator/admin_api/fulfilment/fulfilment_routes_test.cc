@@ -130,13 +130,13 @@ TEST_F(FulfilmentRoutesTest, UnknownRefundIsNotPaidOutsideIfTheFreshListHasIt) {
 
 TEST_F(FulfilmentRoutesTest, RefundsAreNotSentWhilePaymentsArePaused) {
   provider_reports(contracts::payment::REFUND_STATUS_SUCCEEDED);
-  resilience::ActivePolicy policies;
+  failure_policy::ActivePolicy policies;
   RouteContext context = platform_->backends.context;
   context.policies = &policies;
   const fulfilment::Record record =
       fulfilment::read_record(context.pool, {id_}, TestDatabase::shared().deadline()).value();
   EXPECT_EQ(sync_refunds(context, record, 20'000).status(), absl::OkStatus());
-  policies.set_override({"payment", resilience::TrafficClass::kExecution},
+  policies.set_override({"payment", failure_policy::TrafficClass::kExecution},
                         resilience::CircuitBreaker::Mode::kForcedOpen);
   EXPECT_TRUE(absl::IsUnavailable(sync_refunds(context, record, 20'000).status()));
 }

@@ -71,7 +71,7 @@ fulfilment::ProviderState provider_state_of(const contracts::payment::SyncRefund
   return state;
 }
 
-void log_refund_sync_failure(const base::OrderId& order_id, const absl::Status& status) {
+void log_refund_sync_failure(const ids::OrderId& order_id, const absl::Status& status) {
   telemetry::Throttle("refund_sync_failed", "", 60'000)
       .log(telemetry::Level::kWarning,
            {{"order_id", order_id.value}, {"reason", base::describe(status)}});
@@ -83,8 +83,8 @@ absl::StatusOr<fulfilment::Record> sync_refunds(const RouteContext& context,
                                                 const fulfilment::Record& record,
                                                 base::DurationMs timeout_ms) {
   // Refunds have a breaker of their own, but an operator who pauses payments also pauses them.
-  const resilience::CallPolicy payments =
-      context.policies->for_target({"payment", resilience::TrafficClass::kExecution});
+  const failure_policy::CallPolicy payments =
+      context.policies->for_target({"payment", failure_policy::TrafficClass::kExecution});
   if (payments.breaker.mode == resilience::CircuitBreaker::Mode::kForcedOpen)
     return absl::UnavailableError("the breaker payment/execution is forced open");
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -143,7 +143,7 @@ void RefundWorker::run_lease(const fulfilment::SyncLease& lease) {
   if (!released.ok()) log_refund_sync_failure(lease.order_id, released);
 }
 
-absl::StatusOr<fulfilment::Record> RefundWorker::sync_order(const base::OrderId& order_id) {
+absl::StatusOr<fulfilment::Record> RefundWorker::sync_order(const ids::OrderId& order_id) {
   BOOKSTORE_ASSIGN_OR_RETURN(fulfilment::Record record,
                              fulfilment::read_record(context_.pool, order_id, database_deadline()));
   if (record.order.state != orders::State::kCompleted) return record;

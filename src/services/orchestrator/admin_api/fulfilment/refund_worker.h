@@ -32,7 +32,7 @@ class RefundWorker {
   // Returns the delay until its next call.
   absl::StatusOr<base::DurationMs> lease_due_orders();
   void run_lease(const fulfilment::SyncLease& lease);
-  absl::StatusOr<fulfilment::Record> sync_order(const base::OrderId& order_id);
+  absl::StatusOr<fulfilment::Record> sync_order(const ids::OrderId& order_id);
   base::Deadline database_deadline() const;
   telemetry::Counter& syncs(const char* result) const;
   telemetry::Gauge& unresolved(const char* problem) const;

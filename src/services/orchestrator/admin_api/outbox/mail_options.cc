@@ -31,7 +31,7 @@ absl::StatusOr<MailOptions> read_mail_options(const process::Options& values) {
     BOOKSTORE_RETURN_IF_ERROR(
         base::annotate(base::read_file(smtp.ca_file).status(), "--smtp-ca-file"));
   if (password_file.empty()) return mail;
-  const absl::StatusOr<crypto::Secret> text = crypto::read_key_text(password_file);
+  const absl::StatusOr<crypto::Secret> text = keys::read_key_text(password_file);
   if (!text.ok()) return base::annotate(text.status(), "--smtp-password-file");
   const std::string_view password = text->reveal().substr(0, text->reveal().find_first_of("\r\n"));
   if (password.empty())

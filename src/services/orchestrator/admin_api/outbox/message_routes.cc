@@ -53,7 +53,7 @@ outbox::MessageQuery read_message_query(const http::Request& request,
     return parsed.value_or(absent);
   };
   const auto order_id = request.query_value("order_id");
-  if (order_id && !base::parse_order_id(*order_id))
+  if (order_id && !ids::parse_order_id(*order_id))
     errors.push_back({"query:order_id", "invalid", "Must be the id of an order."});
   return {.channel = choice("channel", outbox::kChannels),
           .status = choice("status", outbox::kMessageStatuses),

@@ -63,10 +63,10 @@ void show_orders_to_pack(const RouteContext& context, const ExchangePtr& exchang
 }
 
 // Parses a comma-separated list and drops repeated ids. Returns InvalidArgument if it is invalid.
-absl::StatusOr<std::vector<base::OrderId>> parse_order_id_list(const std::string& list) {
-  std::vector<base::OrderId> order_ids;
+absl::StatusOr<std::vector<ids::OrderId>> parse_order_id_list(const std::string& list) {
+  std::vector<ids::OrderId> order_ids;
   for (const std::string& text : std::vector<std::string>(absl::StrSplit(list, ','))) {
-    const auto id = base::parse_order_id(text);
+    const auto id = ids::parse_order_id(text);
     if (id && std::ranges::find(order_ids, *id) == order_ids.end()) order_ids.push_back(*id);
     if (!id || order_ids.size() > fulfilment::kReadRecordsMax)
       return absl::InvalidArgumentError("Must be 1 to 100 order ids, separated by commas.");
@@ -98,7 +98,7 @@ void show_packing_page(const RouteContext& context, decltype(&documents::pick_li
 }
 
 void show_admin_receipt(const RouteContext& context, const ExchangePtr& exchange,
-                        const base::OrderId& order_id) {
+                        const ids::OrderId& order_id) {
   const auto record = fulfilment::read_record(
       context.pool, order_id, context.deadline_after(RouteContext::kAdminTimeoutMs));
   if (absl::IsNotFound(record.status())) return respond_error(*exchange, "no_such_order");

@@ -21,20 +21,20 @@ int64_t read_voucher_integer(FieldReader& reader, std::string_view name, int64_t
 }
 
 // Returns an empty currency if the field is absent.
-base::Money read_voucher_money(FieldReader& reader, std::string_view name) {
+money::Money read_voucher_money(FieldReader& reader, std::string_view name) {
   auto money = reader.optional_object(name);
   if (!money) return {};
-  const base::Money result{money->code("currency", 3),
-                           read_voucher_integer(*money, "minor", kVoucherMinorMax)};
-  if (!result.currency.empty() && !base::currency_decimals(result.currency))
+  const money::Money result{money->code("currency", 3),
+                            read_voucher_integer(*money, "minor", kVoucherMinorMax)};
+  if (!result.currency.empty() && !money::currency_decimals(result.currency))
     money->reject("currency", "invalid", "Must be an ISO 4217 currency code, such as EUR.");
   money->reject_unknown_fields();
   return result;
 }
 
 void read_voucher_value(FieldReader& reader, shop::Voucher& voucher) {
-  const base::Money amount = read_voucher_money(reader, "amount");
-  const base::Money minimum = read_voucher_money(reader, "minimum");
+  const money::Money amount = read_voucher_money(reader, "amount");
+  const money::Money minimum = read_voucher_money(reader, "minimum");
   const bool is_percentage = reader.find("percentage_basis_points") != nullptr;
   if (is_percentage) {
     voucher.percentage_basis_points =

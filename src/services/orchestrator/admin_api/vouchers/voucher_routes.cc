@@ -5,10 +5,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "ids/ids.h"
 #include "base/random.h"
 #include "catalogue/isbn.h"
 #include "checkout/api/card_number.h"
+#include "ids/ids.h"
 #include "orchestrator/admin_api/action_request.h"
 #include "orchestrator/admin_api/vouchers/voucher_json.h"
 #include "orchestrator/auth/audited_exchange.h"
@@ -63,7 +63,7 @@ void respond_with_voucher(const RouteContext& context, http::Exchange& exchange,
 // Returns the forms under which the catalogue may have the book that an operator named.
 std::vector<std::string> book_name_forms(const std::string& name) {
   std::vector<std::string> forms;
-  if (base::valid_book_id(name)) forms.push_back(name);
+  if (ids::valid_book_id(name)) forms.push_back(name);
   if (const auto isbn = catalogue::read_isbn(name)) forms.push_back(*isbn);
   return forms;
 }

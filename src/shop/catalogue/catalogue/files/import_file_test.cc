@@ -6,8 +6,8 @@
 #include <thread>
 
 #include "base/clock.h"
-#include "ids/ids.h"
 #include "base/random.h"
+#include "ids/ids.h"
 #include "inventory/store.h"
 #include "tests/fakes/postgres/test_database.h"
 
@@ -48,7 +48,7 @@ class ImportTest : public testing::Test {
 
   // Reserves `quantity` copies of book "a", as the executor's prepare does. Returns the order id.
   std::string reserve(int64_t quantity) {
-    const std::string order = base::make_order_id(database_->clock(), random_).value;
+    const std::string order = ids::make_order_id(database_->clock(), random_).value;
     EXPECT_EQ(call_inventory(inventory::Phase::kPrepare, order, quantity),
               inventory::ResultCode::kPrepared);
     return order;
@@ -203,7 +203,7 @@ TEST_F(ImportTest, CountIncludesReservedCopies) {
   load(kHeader + row("a", 940, 4), {.counted_at_ms = counted_at});
   EXPECT_EQ(free(), 4 - 3 - 2);
   EXPECT_EQ(audit_violations(), 0);
-  const std::string late = base::make_order_id(database_->clock(), random_).value;
+  const std::string late = ids::make_order_id(database_->clock(), random_).value;
   EXPECT_EQ(call_inventory(inventory::Phase::kPrepare, late, 1), inventory::ResultCode::kVotedNo);
   EXPECT_EQ(call_inventory(inventory::Phase::kAbort, released, 0), inventory::ResultCode::kAborted);
   EXPECT_EQ(free(), 1);

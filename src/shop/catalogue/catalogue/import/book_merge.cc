@@ -66,7 +66,7 @@ std::string describe_changes(const Book& before, const Book& after) {
     text.append(new_value.empty() ? "none" : new_value);
   };
   const auto year = [](const Book& book) { return book.year ? std::to_string(*book.year) : ""; };
-  add_change("price", base::format_money(before.price), base::format_money(after.price));
+  add_change("price", money::format_money(before.price), money::format_money(after.price));
   add_change("title", before.title, after.title);
   add_change("authors", list_of(before.authors), list_of(after.authors));
   add_change("isbn13", before.isbn13.value_or(""), after.isbn13.value_or(""));

@@ -8,7 +8,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/civil_time.h"
-#include "ids/ids.h"
 #include "base/text/clean_text.h"
 #include "base/text/utf8.h"
 #include "catalogue/book_names.h"
@@ -17,6 +16,7 @@
 #include "catalogue/language.h"
 #include "catalogue/price.h"
 #include "catalogue/series.h"
+#include "ids/ids.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -111,7 +111,7 @@ class RowValidator {
       else
         report("isbn13", "is not a valid ISBN; check its 10 or 13 digits for typos");
     }
-    if (!base::valid_book_id(book_.id))
+    if (!ids::valid_book_id(book_.id))
       report("id", "must be 1 to 64 characters of A-Z a-z 0-9 _ . -");
     if (book_.id == "." || book_.id == "..")
       report("id", "must not be . or .., because browsers remove these from a URL");
@@ -120,12 +120,12 @@ class RowValidator {
   }
 
   void check_price_and_stock() {
-    const base::Money& price = book_.price;
+    const money::Money& price = book_.price;
     if (price.minor != 0 && read_currency(price.currency) != price.currency) {
       report("currency", "must be a currency code (ISO 4217) such as EUR");
     } else if (price.minor < 0 || price.minor > kPriceMinorMax) {
       report("price", "must be more than 0 and at most " +
-                          base::format_money({price.currency, kPriceMinorMax}));
+                          money::format_money({price.currency, kPriceMinorMax}));
     }
     if (row_.stock && (*row_.stock < 0 || *row_.stock > kStockMax))
       report("stock", absl::StrCat("must be a whole number of copies from 0 to ", kStockMax));

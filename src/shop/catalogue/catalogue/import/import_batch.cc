@@ -159,11 +159,11 @@ class ImportBatch {
   }
 
   // Returns false if the row is rejected because it would change the book's currency.
-  bool check_currency(const SourceRecord& record, const BookRow& row, const base::Money& stored) {
-    const base::Money& price = row.book.price;
+  bool check_currency(const SourceRecord& record, const BookRow& row, const money::Money& stored) {
+    const money::Money& price = row.book.price;
     if (price.currency == stored.currency) return true;
     const std::string change =
-        "from " + base::format_money(stored) + " to " + base::format_money(price);
+        "from " + money::format_money(stored) + " to " + money::format_money(price);
     if (options_.supplier_feed && !row.replaced.contains(Field::kPrice)) {
       reject(record,
              {"currency", "would change " + change + "; set the shop's currency (--currency)"});

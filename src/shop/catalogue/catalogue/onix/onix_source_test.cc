@@ -134,7 +134,7 @@ TEST(OnixSource, ReadsPrefixedShortTagsAndResetsDefaultsForEachMessage) {
                 short_product + "</o:ONIXmessage>" + message(short_product));
   EXPECT_EQ(std::get<RowProblem>(feed.records.at(0).content).reason, "is not stated in EUR");
   EXPECT_EQ(feed.row(1).book.id, kIsbn);
-  EXPECT_EQ(feed.row(1).book.price, (base::Money{"EUR", 700}));
+  EXPECT_EQ(feed.row(1).book.price, (money::Money{"EUR", 700}));
   EXPECT_EQ(feed.summary.format, "ONIX 3.1");
 }
 

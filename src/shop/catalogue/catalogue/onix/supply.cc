@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "money/currency.h"
 #include "catalogue/price.h"
+#include "money/currency.h"
 
 namespace bookstore::catalogue::onix {
 namespace {
@@ -292,9 +292,9 @@ void keep_preferred(std::vector<Candidate>& candidates, bool by_territory) {
   std::erase_if(candidates, [&](const Candidate& c) { return c.preference < best.at(key(c)); });
 }
 
-std::variant<base::Money, std::string> read_amount(std::string amount,
-                                                   const std::string& currency) {
-  const std::optional<int> decimals = base::currency_decimals(currency);
+std::variant<money::Money, std::string> read_amount(std::string amount,
+                                                    const std::string& currency) {
+  const std::optional<int> decimals = money::currency_decimals(currency);
   if (!currency.empty() && !decimals) return "has a currency that is not an ISO 4217 code";
   if (amount.starts_with('.')) amount.insert(0, "0");
   // In ONIX the point in "12.500" is a decimal point, unless the sender broke the rule for a
@@ -322,12 +322,12 @@ std::variant<ChosenPrice, RowProblem> choose_price(const XmlElement& product,
   for (const Candidate& candidate : candidates) {
     const auto read = read_amount(candidate.amount, candidate.currency);
     if (const auto* error = std::get_if<std::string>(&read)) return RowProblem{"price", *error};
-    const base::Money& money = std::get<base::Money>(read);
+    const money::Money& money = std::get<money::Money>(read);
     if (&candidate == &front) chosen.money = money;
     if (money == chosen.money) continue;
     const bool country_decides = context.country.empty() && candidate.place != front.place;
-    return RowProblem{"price", "is both " + base::format_money(chosen.money) + " and " +
-                                   base::format_money(money) +
+    return RowProblem{"price", "is both " + money::format_money(chosen.money) + " and " +
+                                   money::format_money(money) +
                                    (country_decides ? ", depending on the country; set the shop's "
                                                       "country (--country)"
                                                     : "; the supplier must correct the record")};

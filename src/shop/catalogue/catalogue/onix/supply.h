@@ -5,6 +5,7 @@
 
 #include "catalogue/import/book_row.h"
 #include "catalogue/onix/elements.h"
+#include "money/money.h"
 
 // Reads where, and at what price, a product is for sale. All functions are pure.
 namespace bookstore::catalogue::onix {
@@ -20,7 +21,7 @@ struct Context {
 };
 
 struct ChosenPrice {
-  base::Money money;       // 0 if the product states no amount at all.
+  money::Money money;      // 0 if the product states no amount at all.
   bool lacks_tax = false;  // It excludes tax, although shop prices in its currency include tax.
 };
 

@@ -11,7 +11,7 @@ using testing::HasSubstr;
 std::string outcome(const std::string& supplies, const SourceOptions& options = shop()) {
   const Feed feed = read_feed(message(product(supplies)), options);
   const auto* problem = std::get_if<RowProblem>(&feed.records.at(0).content);
-  return problem ? problem->reason : base::format_money(feed.row().book.price);
+  return problem ? problem->reason : money::format_money(feed.row().book.price);
 }
 
 std::string countries(const std::string& list) {

@@ -4,10 +4,10 @@
 #include <optional>
 
 #include "absl/strings/ascii.h"
-#include "ids/ids.h"
 #include "base/text/clean_text.h"
 #include "base/text/utf8.h"
 #include "catalogue/isbn.h"
+#include "ids/ids.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -132,7 +132,7 @@ TradeNumbers read_trade_numbers(std::string_view query) {
   if (text.size() > 2 && text.front() == '*' && text.back() == '*')  // Code 39.
     text = text.substr(1, text.size() - 2);
   TradeNumbers numbers;
-  if (base::valid_book_id(text)) numbers.ids.push_back(text);
+  if (ids::valid_book_id(text)) numbers.ids.push_back(text);
   if (std::ranges::none_of(text, base::is_digit)) {
     if (text.find(' ') == text.npos) add_distinct(numbers.codes, text);
     return numbers;

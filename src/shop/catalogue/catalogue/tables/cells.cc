@@ -7,10 +7,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
-#include "ids/ids.h"
 #include "base/text/clean_text.h"
 #include "base/text/utf8.h"
 #include "catalogue/import/book_validation.h"
+#include "ids/ids.h"
 
 namespace bookstore::catalogue::tables {
 namespace {
@@ -120,7 +120,7 @@ bool valid_gtin(std::string_view code) {
 }
 
 std::string id_from(std::string_view code) {
-  if (base::valid_book_id(code)) return std::string(code);
+  if (ids::valid_book_id(code)) return std::string(code);
   std::string slug;
   uint64_t hash = 0xCBF29CE484222325;
   for (const char c : code) {

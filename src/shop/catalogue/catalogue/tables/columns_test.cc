@@ -47,9 +47,9 @@ TEST(TableColumns, ErrorNamesMissingColumns) {
 TEST(TableColumns, PriceColumnStatesItsCurrency) {
   for (const std::string name :
        {"Price (GBP)", "price GBP", "Preis in £", "Price [£]", "price_gbp"})
-    EXPECT_EQ(book_of(name, "14.99").price, (base::Money{"GBP", 1'499})) << name;
+    EXPECT_EQ(book_of(name, "14.99").price, (money::Money{"GBP", 1'499})) << name;
   EXPECT_NE(header_error("id,price (EUR),price (USD)"), "");
-  EXPECT_EQ(book_of("price (USD),price (EUR)", "9,8").price, (base::Money{"EUR", 800}));
+  EXPECT_EQ(book_of("price (USD),price (EUR)", "9,8").price, (money::Money{"EUR", 800}));
 }
 
 TEST(TableColumns, IgnoredPriceStatusOrStockColumnIsWarning) {

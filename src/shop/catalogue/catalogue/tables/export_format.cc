@@ -1,13 +1,13 @@
 // The CSV format of the export, which the layout "Bookstore export" reads.
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "money/currency.h"
 #include "base/text/clean_text.h"
 #include "catalogue/book_names.h"
 #include "catalogue/import/book_validation.h"
 #include "catalogue/tables/cells.h"
 #include "catalogue/tables/row.h"
 #include "catalogue/tables/table_source.h"
+#include "money/currency.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -17,8 +17,8 @@ std::string exported_list(std::vector<std::string> items) {
   return absl::StrJoin(items, "; ");
 }
 
-std::string exported_price(const base::Money& price) {
-  const auto decimals = static_cast<size_t>(base::currency_decimals(price.currency).value_or(2));
+std::string exported_price(const money::Money& price) {
+  const auto decimals = static_cast<size_t>(money::currency_decimals(price.currency).value_or(2));
   std::string digits = std::to_string(price.minor);
   if (digits.size() <= decimals) digits.insert(0, decimals + 1 - digits.size(), '0');
   if (decimals > 0) digits.insert(digits.size() - decimals, ".");

@@ -15,21 +15,21 @@ std::string must_be(const std::string& requirement, std::string_view value) {
   return "must be " + requirement + ", not \"" + excerpt(value) + "\"";
 }
 
-std::variant<base::Money, RowProblem> read_amount(Column column, std::string_view text,
-                                                  const std::string& currency) {
+std::variant<money::Money, RowProblem> read_amount(Column column, std::string_view text,
+                                                   const std::string& currency) {
   const std::string field = column == Column::kListPrice ? "price" : column_name(column);
   if (column == Column::kPriceMinor) {
     if (currency.empty()) return RowProblem{"currency", "is empty; write a code such as EUR"};
     const auto minor = whole_number(text);
-    if (minor && *minor >= 1 && *minor <= kPriceMinorMax) return base::Money{currency, *minor};
+    if (minor && *minor >= 1 && *minor <= kPriceMinorMax) return money::Money{currency, *minor};
     return RowProblem{
         field, must_be("a whole number of minor units from 1 to 100000000 (1250 for 12.50)", text)};
   }
   const auto read = read_price(code_of(text), currency);
   if (const auto* error = std::get_if<std::string>(&read)) return RowProblem{field, *error};
-  const base::Money& price = std::get<base::Money>(read);
+  const money::Money& price = std::get<money::Money>(read);
   if (price.minor >= 1 && price.minor <= kPriceMinorMax) return price;
-  const std::string limit = base::format_money({price.currency, kPriceMinorMax});
+  const std::string limit = money::format_money({price.currency, kPriceMinorMax});
   return RowProblem{field, must_be("more than 0 and at most " + limit, text)};
 }
 
@@ -64,14 +64,14 @@ std::optional<RowProblem> apply_sale(Row& row, const std::string& currency) {
     return RowProblem{column_name(column),
                       must_be("a date such as 2030-12-31", row.cells.first(column))};
   }
-  base::Money& price = row.result.book.price;
+  money::Money& price = row.result.book.price;
   auto sale = read_amount(Column::kSalePrice, text, currency.empty() ? price.currency : currency);
   if (auto* problem = std::get_if<RowProblem>(&sale)) return std::move(*problem);
-  if (price.minor > 0 && std::get<base::Money>(sale).minor > price.minor) {
+  if (price.minor > 0 && std::get<money::Money>(sale).minor > price.minor) {
     return RowProblem{"sale_price",
                       "is higher than the price; correct it, or map the other column to ignore"};
   }
-  price = std::get<base::Money>(sale);
+  price = std::get<money::Money>(sale);
   if (row.cells.has(Column::kSaleEnd))
     row.warn("sale_price", "does not expire in this shop; import the file again after the sale");
   return std::nullopt;
@@ -92,7 +92,7 @@ std::optional<RowProblem> read_prices(Row& row) {
     if (!row.cells.has(column)) continue;
     auto price = read_amount(column, row.cells.first(column), currency);
     if (auto* problem = std::get_if<RowProblem>(&price)) return std::move(*problem);
-    row.result.book.price = std::get<base::Money>(std::move(price));
+    row.result.book.price = std::get<money::Money>(std::move(price));
   }
   return apply_sale(row, currency);
 }

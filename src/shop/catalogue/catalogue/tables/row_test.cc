@@ -2,8 +2,8 @@
 
 #include <set>
 
-#include "ids/ids.h"
 #include "catalogue/tables/test_tables.h"
+#include "ids/ids.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -120,7 +120,7 @@ TEST(TableRow, DifferentSkusYieldDifferentValidIds) {
   for (const std::string& sku : skus) file += sku + ",Odes\n";
   std::set<std::string> ids;
   for (const SourceRecord& record : read_table(file).records) {
-    EXPECT_TRUE(base::valid_book_id(row_of(record).book.id));
+    EXPECT_TRUE(ids::valid_book_id(row_of(record).book.id));
     ids.insert(row_of(record).book.id);
   }
   EXPECT_EQ(ids.size(), skus.size());

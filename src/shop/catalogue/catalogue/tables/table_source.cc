@@ -6,12 +6,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "ids/ids.h"
 #include "base/status.h"
 #include "base/text/clean_text.h"
 #include "catalogue/tables/cells.h"
 #include "catalogue/tables/row.h"
 #include "catalogue/tables/table.h"
+#include "ids/ids.h"
 #include "spreadsheet/xlsx.h"
 
 namespace bookstore::catalogue {
@@ -313,7 +313,7 @@ class TableSource final : public BookSource {
     return complete && columns_.list.size() > 2 &&
            std::all_of(first + 1, row.fields.end(), is_blank) &&
            std::ranges::none_of(*first, base::is_digit) && !cells.has(Column::kHandle) &&
-           !base::valid_book_id(code_of(cells.first(Column::kId)));
+           !ids::valid_book_id(code_of(cells.first(Column::kId)));
   }
 
   // Returns nullopt for a row that only continues another one.

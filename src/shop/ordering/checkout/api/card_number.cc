@@ -28,9 +28,9 @@ constexpr auto kMaestroPrefixes = std::to_array<std::string_view>(
 // match.
 bool looks_like_a_card(std::string_view digits) {
   if (digits.size() < kDigitsMin || digits.size() > kDigitsMax) return false;
-  const auto* range = transaction_verification::find_iin_range(digits);
+  const auto* range = validation::find_iin_range(digits);
   if (range == nullptr || !range->allows_length(digits.size())) return false;
-  if (!transaction_verification::luhn_valid(digits)) return false;
+  if (!validation::luhn_valid(digits)) return false;
   return digits.size() > kShortDigitsMax || digits[0] == '4' ||
          std::find(kMaestroPrefixes.begin(), kMaestroPrefixes.end(), digits.substr(0, 4)) !=
              kMaestroPrefixes.end();
@@ -67,8 +67,8 @@ bool is_card_number(const DigitRun& run) {
 }  // namespace
 
 bool mistyped_card_number(std::string_view digits) {
-  const auto* range = transaction_verification::find_iin_range(digits);
-  return (range == nullptr || range->brand->luhn) && !transaction_verification::luhn_valid(digits);
+  const auto* range = validation::find_iin_range(digits);
+  return (range == nullptr || range->brand->luhn) && !validation::luhn_valid(digits);
 }
 
 std::string masked_card_number(std::string_view digits) {
@@ -77,11 +77,10 @@ std::string masked_card_number(std::string_view digits) {
     const int digit = digits[digits.size() - 1 - from_end] - '0';
     sum += from_end % 2 == 0 ? digit : digit * 2 / 10 + digit * 2 % 10;
   }
-  const auto* range = transaction_verification::find_iin_range(digits);
+  const auto* range = validation::find_iin_range(digits);
   return std::string(range == nullptr ? "" : range->brand->name) + " " +
-         std::to_string(digits.size()) + " " +
-         std::string(transaction_verification::last_four_digits(digits)) + " " +
-         std::to_string(sum % 10);
+         std::to_string(digits.size()) + " " + std::string(validation::last_four_digits(digits)) +
+         " " + std::to_string(sum % 10);
 }
 
 bool contains_card_number(std::string_view text) {

@@ -25,7 +25,7 @@ json::Object line_parts_json(const orders::LineParts& parts, const std::string& 
   return object;
 }
 
-json::Object totals_json(const std::vector<orders::Line>& lines, const base::Money& total,
+json::Object totals_json(const std::vector<orders::Line>& lines, const money::Money& total,
                          const orders::PriceTerms& terms) {
   int64_t items_minor = 0, discount_minor = 0, delivery_minor = 0, tax_minor = 0;
   std::map<int32_t, shop::Part> by_rate;
@@ -73,7 +73,7 @@ json::Object delivery_option_json(const shop::DeliveryOption& option, const std:
 json::Array lines_json(const std::vector<orders::Line>& lines, const std::string& currency) {
   json::Array array;
   for (const orders::Line& line : lines) {
-    const base::Money unit{currency, line.unit_price_minor};
+    const money::Money unit{currency, line.unit_price_minor};
     json::Object object;
     object["book_id"] = line.book_id;
     object["title"] = line.title;
@@ -81,7 +81,7 @@ json::Array lines_json(const std::vector<orders::Line>& lines, const std::string
     object["quantity"] = line.quantity;
     object["unit_price"] = amount_json(currency, unit.minor);
     object["total"] =
-        amount_json(currency, base::multiply(unit, line.quantity).value_or(unit).minor);
+        amount_json(currency, money::multiply(unit, line.quantity).value_or(unit).minor);
     object["parts"] = line_parts_json(line.parts, currency);
     array.push_back(std::move(object));
   }
@@ -89,7 +89,7 @@ json::Array lines_json(const std::vector<orders::Line>& lines, const std::string
 }
 
 void add_totals(json::Object& order, const std::vector<orders::Line>& lines,
-                const base::Money& total, const orders::PriceTerms& terms) {
+                const money::Money& total, const orders::PriceTerms& terms) {
   order["totals"] = totals_json(lines, total, terms);
   if (!terms.voucher_code.empty()) order["voucher"] = terms.voucher_code;
   order["delivery_days"] =

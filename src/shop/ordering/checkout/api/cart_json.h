@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "money/money.h"
 #include "checkout/pricing.h"
 #include "json/fwd.h"
+#include "money/money.h"
 #include "orders/order.h"
 
 // The JSON of lines and totals, which quotes, orders and order lists share. It only adds up stored
@@ -17,7 +17,7 @@ json::Array lines_json(const std::vector<orders::Line>& lines, const std::string
 
 // Adds `totals`, `delivery_days` and, if there is one, `voucher` to `order`.
 void add_totals(json::Object& order, const std::vector<orders::Line>& lines,
-                const base::Money& total, const orders::PriceTerms& terms);
+                const money::Money& total, const orders::PriceTerms& terms);
 
 // Returns the body of the response to POST /v1/quotes.
 std::string quote_body(const PricedOrder& priced);

@@ -39,7 +39,7 @@ std::string read_letters(FieldReader& reader, std::string_view name, size_t size
 Item read_item(FieldReader item) {
   Item read;
   read.book_id = item.code("book_id", kBookIdMax);
-  if (!read.book_id.empty() && !base::valid_book_id(read.book_id)) {
+  if (!read.book_id.empty() && !ids::valid_book_id(read.book_id)) {
     item.reject("book_id", "invalid",
                 "A book ID may contain only letters, digits, '_', '.' and '-'.");
   }
@@ -185,16 +185,16 @@ void read_quote_destination(FieldReader& body, CartRequest& cart) {
   cart.country = read.country;
   cart.region = read.region;
   if (cart.country.empty()) return;
-  for (const auto& error : transaction_verification::check_address({.country = cart.country})) {
+  for (const auto& error : validation::check_address({.country = cart.country})) {
     if (error.pointer == "/country")
       address->reject("country", std::string(error.code), std::string(error.detail));
   }
 }
 
-std::optional<base::Money> read_expected_total(FieldReader& body, bool required) {
+std::optional<money::Money> read_expected_total(FieldReader& body, bool required) {
   auto total = required ? body.object("expected_total") : body.optional_object("expected_total");
   if (!total) return std::nullopt;
-  base::Money read;
+  money::Money read;
   read.currency =
       read_letters(*total, "currency", 3, "Must be a three-letter ISO 4217 code, such as EUR.");
   read.minor = total->integer("minor", 0, int64_t{1} << 53);

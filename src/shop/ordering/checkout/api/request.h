@@ -8,8 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "money/money.h"
 #include "json/problem.h"
+#include "money/money.h"
 #include "orders/order.h"
 
 namespace bookstore::checkout {
@@ -43,7 +43,7 @@ struct CheckoutRequest {
   std::string payment_method;  // The provider's id of a card, "pm_…". Needs `expected_total`.
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
   // The total that the shopper saw. If set, a different total fails the checkout.
-  std::optional<base::Money> expected_total;
+  std::optional<money::Money> expected_total;
   std::string voucher;  // In upper case, and otherwise as sent. Empty if there is none.
   // Canonical JSON of all fields above, without card.cvc and with the card number masked. A retry
   // with the same key must match it.
@@ -58,7 +58,7 @@ struct CartRequest {
   std::string address_pointer = "/shipping_address";  // The request field that has these two.
   std::optional<orders::ShippingClass> shipping_class = {};  // Empty: the destination's default.
   std::string voucher = {};
-  std::optional<base::Money> expected_total = {};
+  std::optional<money::Money> expected_total = {};
 };
 CartRequest cart_request_of(const CheckoutRequest& request);
 

@@ -60,7 +60,7 @@ TEST(CheckoutRequest, ParsesValidBody) {
   EXPECT_EQ(request.card.number, "4242424242424242");
   EXPECT_EQ(request.card.expiry_year, 2030u);
   EXPECT_EQ(request.shipping_class, orders::ShippingClass::kExpress);
-  EXPECT_EQ(request.expected_total, (base::Money{"EUR", 2599}));
+  EXPECT_EQ(request.expected_total, (money::Money{"EUR", 2599}));
 }
 
 TEST(CheckoutRequest, ReportsAllInvalidFields) {
@@ -131,7 +131,7 @@ TEST(CheckoutRequest, NormalisesWhitespaceCaseAndDigits) {
   EXPECT_EQ(request.card.number, "4242424242424242");
   EXPECT_EQ(request.card.cvc, "123");
   EXPECT_EQ(request.shipping_class, orders::ShippingClass::kExpress);
-  EXPECT_EQ(request.expected_total, (base::Money{"EUR", 2599}));
+  EXPECT_EQ(request.expected_total, (money::Money{"EUR", 2599}));
 }
 
 TEST(CheckoutRequest, OptionalFieldsMayBeAbsentNullOrBlank) {

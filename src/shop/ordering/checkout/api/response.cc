@@ -65,7 +65,7 @@ json::Value suggestions(const orders::Order& order) {
   return parsed.ok() && parsed->is_array() ? std::move(*parsed) : json::Value(json::Array());
 }
 
-void add_order_headers(Response& response, const base::OrderId& order_id, int64_t revision) {
+void add_order_headers(Response& response, const ids::OrderId& order_id, int64_t revision) {
   response.headers.emplace_back("Location", order_path(order_id));
   response.headers.emplace_back("ETag", order_etag(revision));
   response.headers.emplace_back("Retry-After", json::retry_after_seconds(kRetryAfterMs));
@@ -98,7 +98,7 @@ Response problem_response(const Problem& problem) {
   return response;
 }
 
-Response lost_order_response(const base::OrderId& order_id, std::string trace_id) {
+Response lost_order_response(const ids::OrderId& order_id, std::string trace_id) {
   Problem problem = make_problem(orders::kReasonLost, order_id.value, std::move(trace_id));
   problem.instance.clear();  // The order may have no row to link to.
   problem.detail =
@@ -112,7 +112,7 @@ std::string order_etag(int64_t revision) {
   return "\"" + std::to_string(revision) + "\"";
 }
 
-std::string order_path(const base::OrderId& order_id) {
+std::string order_path(const ids::OrderId& order_id) {
   return "/v1/orders/" + order_id.value;
 }
 
@@ -175,7 +175,7 @@ Response order_response(const orders::Order& order) {
   return response;
 }
 
-Response stored_response(int status, std::string body, const base::OrderId& order_id) {
+Response stored_response(int status, std::string body, const ids::OrderId& order_id) {
   const bool is_order = status == 202;
   Response response{status,
                     {{"Content-Type", is_order ? "application/json" : "application/problem+json"}},

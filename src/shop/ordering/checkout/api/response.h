@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ids/ids.h"
 #include "checkout/api/request.h"
+#include "ids/ids.h"
 #include "json/problem.h"
 #include "orders/order.h"
 
@@ -22,7 +22,7 @@ Problem make_problem(std::string_view code, const std::string& order_id, std::st
 // Renders `problem`, with Location and Retry-After headers where they apply.
 Response problem_response(const Problem& problem);
 // Returns 409 `order_lost` for a key under which the lost order `order_id` was charged.
-Response lost_order_response(const base::OrderId& order_id, std::string trace_id);
+Response lost_order_response(const ids::OrderId& order_id, std::string trace_id);
 
 // Only an operator sees the vector clock and whether fraud detection was skipped. Both would show a
 // card tester when orders pass unchecked.
@@ -41,12 +41,12 @@ std::string order_body_for(const orders::Order& order, std::string_view viewer_i
 // Returns the revision in double quotes.
 std::string order_etag(int64_t revision);
 // Returns "/v1/orders/{id}".
-std::string order_path(const base::OrderId& order_id);
+std::string order_path(const ids::OrderId& order_id);
 
 // Returns a 202 response with Location, ETag and Retry-After headers.
 Response order_response(const orders::Order& order);
 // Rebuilds a stored response. The body is unchanged and the headers are derived from it.
-Response stored_response(int status, std::string body, const base::OrderId& order_id);
+Response stored_response(int status, std::string body, const ids::OrderId& order_id);
 // Appends `customer_token`, the bearer token that identifies a returning shopper, to the body of a
 // 200 or 202 response. Does nothing for other responses or an empty token. The token is never
 // stored: a replay issues it again from the order's row.

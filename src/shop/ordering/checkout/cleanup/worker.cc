@@ -8,10 +8,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/backoff.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
 #include "checkout/cleanup/protocol.h"
 #include "contracts/methods.h"
+#include "crash/crash_point.h"
 #include "orders/cleanup_rows.h"
 #include "postgres/outage_log.h"
 #include "rpc/client.h"

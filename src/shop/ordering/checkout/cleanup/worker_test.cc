@@ -34,7 +34,7 @@ TEST_F(RunnerTest, CleanupWorkerStoppedDuringBatchLeavesBacklogUnclaimed) {
   for (int i = 0; i < 2 * kBatchSize; ++i) {
     sql("INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) VALUES "
         "('" +
-        base::make_order_id(platform.clock, platform.random).value + "', 1, '{}', '')");
+        ids::make_order_id(platform.clock, platform.random).value + "', 1, '{}', '')");
   }
   CleanupStoppingClock clock;
   telemetry::Registry metrics;
@@ -71,7 +71,7 @@ TEST_F(RunnerTest, CleanupWaitsForInstanceThatIsNotResolvedYet) {
       {.peer = "fraud", .addresses = {"dns:///fraud.test:1"}, .discovery = dns.config()},
       platform.clock, platform.random);
   sql("INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) VALUES ('" +
-      base::make_order_id(platform.clock, platform.random).value +
+      ids::make_order_id(platform.clock, platform.random).value +
       "', 1, '{fraud=" + platform.services.fraud + "}', '')");
   telemetry::Registry metrics;
   Context context(Runner::Config(), {.verification = platform.verification,

@@ -26,7 +26,7 @@ std::string pair(std::string_view first, std::string_view second) {
 
 }  // namespace
 
-HmacKeys::HmacKeys(const crypto::KeyRing& platform_key)
+HmacKeys::HmacKeys(const keys::KeyRing& platform_key)
     : platform_key_(platform_key),
       customer_(platform_key.lookup_key("orders customer")),
       idempotency_(platform_key.lookup_key("orders idempotency key")),
@@ -65,7 +65,7 @@ orders::CardAttemptKeys HmacKeys::card_attempt_of(std::string_view card, std::st
                                                   std::string_view email, std::string_view key,
                                                   const base::IpAddress& network) const {
   // A lookup key, so that a rotation resets neither the budgets nor the known cards.
-  const crypto::Secret secret = crypto::derive_key(intent_, "card budget");
+  const crypto::Secret secret = keys::derive_key(intent_, "card budget");
   const auto hmac = [&](std::string_view text) {
     return crypto::hmac_sha256(secret.reveal(), text);
   };

@@ -18,7 +18,7 @@ namespace bookstore::checkout {
 class HmacKeys {
  public:
   // `platform_key` must outlive this object.
-  explicit HmacKeys(const crypto::KeyRing& platform_key);
+  explicit HmacKeys(const keys::KeyRing& platform_key);
 
   // Identifies a shopper by e-mail address, ignoring ASCII case.
   std::string customer(std::string_view email) const;
@@ -45,7 +45,7 @@ class HmacKeys {
                                           std::string_view email, std::string_view key,
                                           const base::IpAddress& network) const;
 
-  const crypto::KeyRing& platform_key_;
+  const keys::KeyRing& platform_key_;
   crypto::Secret customer_;
   crypto::Secret idempotency_;
   crypto::Secret fingerprint_;

@@ -19,7 +19,7 @@ Response database_error_response(const absl::Status& status, const std::string& 
 
 bool has_recovery_secret(const KeyLookup& lookup, const orders::KeyRecord& record) {
   return !record.customer.id.empty() && !record.recovery_hash.empty() &&
-         lookup.now_ms < record.customer.since_ms + crypto::kCustomerTokenLifetimeMs &&
+         lookup.now_ms < record.customer.since_ms + keys::kCustomerTokenLifetimeMs &&
          crypto::equal_constant_time(record.recovery_hash,
                                      recovery_hash(lookup.recovery_secret, lookup.idempotency_key));
 }
@@ -36,7 +36,7 @@ Response rejection_response(const KeyLookup& lookup, const orders::KeyRecord& re
   return problem_response(problem);
 }
 
-Response current_order_response(postgres::Pool& pool, const crypto::CustomerTokens& tokens,
+Response current_order_response(postgres::Pool& pool, const keys::CustomerTokens& tokens,
                                 const KeyLookup& lookup, const orders::KeyRecord& record,
                                 base::Deadline deadline) {
   const auto order = orders::Store(pool).read(record.order_id, deadline);
@@ -53,7 +53,7 @@ Response current_order_response(postgres::Pool& pool, const crypto::CustomerToke
 }  // namespace
 
 Response status_by_key(postgres::Pool& pool, const HmacKeys& keys,
-                       const crypto::CustomerTokens& tokens, const KeyLookup& lookup,
+                       const keys::CustomerTokens& tokens, const KeyLookup& lookup,
                        base::Deadline deadline) {
   const std::string_view idempotency_key = lookup.idempotency_key;
   const std::string& trace_id = lookup.trace_id;

@@ -31,7 +31,7 @@ struct KeyLookup {
 // rejection. The details need the token of the order's customer or the checkout's Recovery-Secret.
 // The secret also yields the customer token of the missed response, and expires with that token.
 Response status_by_key(postgres::Pool& pool, const HmacKeys& keys,
-                       const crypto::CustomerTokens& tokens, const KeyLookup& lookup,
+                       const keys::CustomerTokens& tokens, const KeyLookup& lookup,
                        base::Deadline deadline);
 
 }  // namespace bookstore::checkout

@@ -20,7 +20,7 @@ class StatusByKeyTest : public RunnerTest {
   Response report(const std::string& key = kKey, const std::string& secret = "",
                   const std::string& customer_id = "") {
     return status_by_key(TestDatabase::shared().pool(), HmacKeys(platform_->key),
-                         crypto::CustomerTokens(platform_->key),
+                         keys::CustomerTokens(platform_->key),
                          {key, secret, customer_id, "", platform_->clock.wall_ms()}, deadline());
   }
   Response checkout_with_secret(const std::string& secret = kSecret) {

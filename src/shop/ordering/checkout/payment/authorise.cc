@@ -41,7 +41,7 @@ void count_payment(const Counters& counters, const orders::PaymentDecision& deci
 }  // namespace
 
 base::DurationMs authorise_timeout_ms(const Context& context) {
-  return context.config.policies->for_target({"payment", resilience::TrafficClass::kExecution})
+  return context.config.policies->for_target({"payment", failure_policy::TrafficClass::kExecution})
       .deadline_ms;
 }
 

@@ -9,7 +9,7 @@ namespace bookstore::checkout {
 // A shopper's request for the status of an order's payment.
 struct PaymentCheck {
   enum class SandboxChallenge { kNone, kPassed, kFailed };
-  base::OrderId order_id;
+  ids::OrderId order_id;
   SandboxChallenge sandbox_challenge = SandboxChallenge::kNone;
   std::string traceparent = {};
 };

@@ -130,7 +130,7 @@ void PaymentWorker::trim_backlog() {
   context_.counters.payments_expired_early.increment(static_cast<uint64_t>(backlog->expired_early));
 }
 
-absl::Status PaymentWorker::mark_due(const base::OrderId& order_id, base::Deadline deadline) {
+absl::Status PaymentWorker::mark_due(const ids::OrderId& order_id, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const bool marked,
                              orders::mark_payment_due(context_.services.pool, order_id, deadline));
   if (marked) leases_.wake();
@@ -174,7 +174,7 @@ absl::StatusOr<PaymentCheckResult> PaymentWorker::run_check(
   return PaymentCheckResult{Kind::kActionRequired, std::move(*reply->mutable_client_secret())};
 }
 
-absl::StatusOr<bool> PaymentWorker::cancel(const base::OrderId& order_id, base::Deadline deadline) {
+absl::StatusOr<bool> PaymentWorker::cancel(const ids::OrderId& order_id, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto order, orders::read_awaiting_order(context_.services.pool, order_id, deadline));
   if (!order) return false;

@@ -45,9 +45,9 @@ class PaymentWorker {
   size_t woken_in_progress() const { return leases_.in_progress(kWokenLane); }
 
   // See the methods of Runner.
-  absl::Status mark_due(const base::OrderId& order_id, base::Deadline deadline);
+  absl::Status mark_due(const ids::OrderId& order_id, base::Deadline deadline);
   void check(PaymentCheck request, std::function<void(absl::StatusOr<PaymentCheckResult>)> done);
-  absl::StatusOr<bool> cancel(const base::OrderId& order_id, base::Deadline deadline);
+  absl::StatusOr<bool> cancel(const ids::OrderId& order_id, base::Deadline deadline);
 
  private:
   static constexpr size_t kWokenLane = 0, kPollLane = 1;

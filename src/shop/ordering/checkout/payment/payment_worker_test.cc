@@ -35,9 +35,9 @@ class AwaitingPayment : public RunnerTest {
       };
     });
   }
-  static base::OrderId id_of(const Response& response) { return {text(parse(response), "id")}; }
+  static ids::OrderId id_of(const Response& response) { return {text(parse(response), "id")}; }
   // Waits, without a timeout, until the order is no longer awaiting its payment.
-  orders::Order settled(const base::OrderId& id) {
+  orders::Order settled(const ids::OrderId& id) {
     for (;; std::this_thread::yield()) {
       orders::Order order = platform_->orders.read(id, deadline()).value();
       if (order.state != State::kAwaitingPayment) return order;
@@ -186,7 +186,7 @@ TEST_F(AwaitingPayment, ExpiredOrderIsAbandonedAlthoughPaymentFails) {
       return absl::InternalError("broken");
     };
   });
-  const base::OrderId id = id_of(checkout(paid_cart()));
+  const ids::OrderId id = id_of(checkout(paid_cart()));
   sql("UPDATE orders.orders SET pay_until = now()");
   platform_->runner.start_workers();
   EXPECT_EQ(settled(id).reason, orders::kReasonPaymentAbandoned);

@@ -14,7 +14,7 @@ namespace bookstore::checkout {
 // decline it; its customer may only cancel it.
 struct ReviewRequest {
   enum class Decision { kApprove, kDecline, kCancel };
-  base::OrderId order_id;
+  ids::OrderId order_id;
   Decision decision = Decision::kDecline;
   std::optional<int64_t> revision;  // The revision that the operator saw. Empty: any.
   // An operator's name or "customer", and an optional note. Both are stored with the order.

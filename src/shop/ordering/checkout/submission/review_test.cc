@@ -73,7 +73,7 @@ class ReviewTest : public RunnerTest {
   }
 
   Response first_;
-  base::OrderId id_;
+  ids::OrderId id_;
 };
 
 TEST_F(ReviewTest, CustomerCancellationPreventsApproval) {

@@ -1,9 +1,9 @@
 #include "checkout/submission/submit.h"
 
 #include "absl/strings/str_cat.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
 #include "checkout/validation/step_messages.h"
+#include "crash/crash_point.h"
 #include "orders/history_writer.h"
 #include "postgres/error.h"
 #include "telemetry/log.h"
@@ -33,7 +33,7 @@ absl::StatusOr<bool> record_submit_result(Context& context, const orders::TakenO
 }  // namespace
 
 absl::StatusOr<contracts::executor::SubmitRequest> parse_stored_submit(
-    const base::OrderId& order_id, const std::string& submit_bytes) {
+    const ids::OrderId& order_id, const std::string& submit_bytes) {
   contracts::executor::SubmitRequest request;
   if (request.ParseFromString(submit_bytes) && request.order_id() == order_id.value) return request;
   return postgres::damaged_row_error(order_id.value, "submit_bytes", "is not this order's Submit");
@@ -70,7 +70,7 @@ Submitted submit(Context& context, const orders::TakenOverOrder& order, base::De
   return submitted;
 }
 
-void count_taken_over(Context& context, const base::OrderId& order_id, int32_t attempt,
+void count_taken_over(Context& context, const ids::OrderId& order_id, int32_t attempt,
                       std::string_view by) {
   context.counters.taken_over.increment();
   telemetry::Throttle("order_taken_over", "", 1'000, 10)

@@ -27,7 +27,7 @@ Submitted submit(Context& context, const orders::TakenOverOrder& order, base::De
 
 // Counts and logs the takeover of an order with an expired lease. `by` is "retry" (a client's
 // request) or "sweep" (LeaseRecovery).
-void count_taken_over(Context& context, const base::OrderId& order_id, int32_t attempt,
+void count_taken_over(Context& context, const ids::OrderId& order_id, int32_t attempt,
                       std::string_view by);
 
 // Like submit(), but also updates the row from the executor's response. After a failure the lease
@@ -37,6 +37,6 @@ bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
 
 // Parses the column submit_bytes. Returns DataLoss unless it is a Submit of this order.
 absl::StatusOr<contracts::executor::SubmitRequest> parse_stored_submit(
-    const base::OrderId& order_id, const std::string& submit_bytes);
+    const ids::OrderId& order_id, const std::string& submit_bytes);
 
 }  // namespace bookstore::checkout

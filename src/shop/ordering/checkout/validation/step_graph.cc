@@ -108,11 +108,11 @@ void StepGraph::apply_unavailable(Step step, base::DurationMs retry_after_ms) {
     case Service::kPayment:
       return fail_unavailable("payment_unavailable", retry_after_ms);
     case Service::kFraud:
-      if (config_.without_fraud == resilience::FraudFallback::kRefuse)
+      if (config_.without_fraud == failure_policy::FraudFallback::kRefuse)
         return fail_unavailable("fraud_unavailable", retry_after_ms);
       skip_service(Service::kFraud);
       degraded_.push_back("fraud");
-      if (config_.without_fraud == resilience::FraudFallback::kAcceptSmall &&
+      if (config_.without_fraud == failure_policy::FraudFallback::kAcceptSmall &&
           config_.amount_minor <= config_.small_order_max_minor) {
         policies_.push_back("fraud_unavailable_accepted_below_floor");
       } else {

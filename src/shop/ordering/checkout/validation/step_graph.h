@@ -93,7 +93,7 @@ class StepGraph {
     // With kAcceptSmall, if fraud detection is unavailable, orders up to and including this amount
     // are accepted and larger ones go to manual review.
     int64_t small_order_max_minor = 0;
-    resilience::FraudFallback without_fraud = resilience::FraudFallback::kAcceptSmall;
+    failure_policy::FraudFallback without_fraud = failure_policy::FraudFallback::kAcceptSmall;
     bool has_token = false;  // The card is a registered payment method, so `tokenise` is skipped.
   };
   // A kLost result beyond this limit, or from payment, counts as kUnavailable.

@@ -229,7 +229,7 @@ TEST(StepGraph, RestartsServiceOnceAfterLostState) {
 }
 
 // Returns the result for a small order while fraud detection is unavailable.
-ValidationResult without_fraud(resilience::FraudFallback choice) {
+ValidationResult without_fraud(failure_policy::FraudFallback choice) {
   StepGraph graph({kFloor, kFloor, choice});
   graph.begin();
   graph.on_finished(Step::kSuggestionsInit, {Kind::kUnavailable});
@@ -243,7 +243,7 @@ ValidationResult without_fraud(resilience::FraudFallback choice) {
 }
 
 TEST(StepGraph, PolicyDecidesResultWhenFraudIsUnavailable) {
-  using resilience::FraudFallback;
+  using failure_policy::FraudFallback;
   EXPECT_EQ(without_fraud(FraudFallback::kAcceptSmall).kind, ValidationResult::Kind::kAccept);
   EXPECT_EQ(without_fraud(FraudFallback::kReview).kind, ValidationResult::Kind::kReview);
   const ValidationResult rejected = without_fraud(FraudFallback::kRefuse);

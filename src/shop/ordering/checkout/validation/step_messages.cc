@@ -11,7 +11,7 @@ namespace {
 
 using Kind = StepResult::Kind;
 
-void fill_money(const base::Money& from, contracts::common::Money& to) {
+void fill_money(const money::Money& from, contracts::common::Money& to) {
   to.set_currency(from.currency);
   to.set_minor(from.minor);
 }

@@ -6,11 +6,11 @@
 
 #include "absl/status/status.h"
 #include "base/clock.h"
-#include "money/money.h"
 #include "checkout/api/request.h"
 #include "checkout/payment/card_facts.h"
 #include "checkout/validation/step_graph.h"
 #include "contracts/methods.h"
+#include "money/money.h"
 #include "orders/order.h"
 
 // Builds the RPC request of each validation step of a checkout (step_graph.h) and converts its
@@ -33,7 +33,7 @@ struct StepOutputs {
 struct StepInput {
   const CheckoutRequest& request;
   const std::vector<orders::Line>& lines;
-  const base::Money& total;
+  const money::Money& total;
   std::string order_id;
   // Starts at 1 and increases each time a retry takes the order over.
   uint32_t attempt = 1;
@@ -64,7 +64,7 @@ contracts::fraud::InitRequest fraud_init(const StepInput& input, uint32_t restar
 struct SubmitInput {
   const std::string& order_id;
   const std::vector<orders::Line>& lines;
-  const base::Money& total;
+  const money::Money& total;
   const std::string& card_token;
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
   // The order's encoded vector clock.

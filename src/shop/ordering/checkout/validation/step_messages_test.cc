@@ -99,7 +99,7 @@ TEST(StepMessages, SuggestionsAreConvertedToJson) {
 TEST(StepMessages, ShippingAddressIsSentToCheckers) {
   CheckoutRequest request;
   const std::vector<orders::Line> lines;
-  const base::Money total;
+  const money::Money total;
   const StepInput input{request, lines, total, "ord_1"};
   EXPECT_FALSE(verification_init(input, 0).has_shipping_address());
   EXPECT_FALSE(fraud_init(input, 0, "card", "intent", "").has_shipping_address());
@@ -114,7 +114,7 @@ TEST(StepMessages, OnlyCheckCardAndTokeniseCarryCardNumber) {
   request.customer = {"Ada", "ada@example.org"};
   request.card = {"4242424242424242", 12, 2031, "739", "Ada"};
   const std::vector<orders::Line> lines = {{"dune", "Dune", 2, 1'299}};
-  const base::Money total{"EUR", 2'598};
+  const money::Money total{"EUR", 2'598};
   const StepInput input{request, lines, total, "ord_1", 1, 1'000};
   StepOutputs outputs;
   outputs.card_token = "tok";

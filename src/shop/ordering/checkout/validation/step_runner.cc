@@ -123,7 +123,8 @@ class StepRunner {
     base::DurationMs reserved_ms = 0;
     for (const Step later : StepGraph::needed_after(step))
       reserved_ms +=
-          policy_->for_target({std::string(target_of(later)), resilience::TrafficClass::kCheckout})
+          policy_
+              ->for_target({std::string(target_of(later)), failure_policy::TrafficClass::kCheckout})
               .min_remaining_ms;
     return base::Deadline::at(input_.deadline.steady_ms() - reserved_ms);
   }
@@ -177,7 +178,7 @@ class StepRunner {
   const ValidationInput& input_;
   telemetry::Span span_{input_.request_context.traceparent, "validate order"};
   // Fixed for the whole validation.
-  const std::shared_ptr<const resilience::FailurePolicy> policy_;
+  const std::shared_ptr<const failure_policy::FailurePolicy> policy_;
   StepGraph graph_;
   ValidationReport validation_;
   std::array<std::string, kServiceCount> instances_;  // Address per service, set by its Init.

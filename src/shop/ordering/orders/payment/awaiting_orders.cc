@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "crash/crash_point.h"
 #include "base/status.h"
+#include "crash/crash_point.h"
 #include "orders/rows.h"
 #include "postgres/decode.h"
 
@@ -136,7 +136,7 @@ absl::StatusOr<bool> reschedule_payment(postgres::Pool& pool, const AwaitingOrde
   return postgres::one<bool>(rows);
 }
 
-absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const ids::OrderId& order_id,
                                       base::Deadline deadline) {
   BOOKSTORE_CRASH_BEFORE(kPaymentDue);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
@@ -146,13 +146,13 @@ absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const base::OrderId&
 }
 
 absl::StatusOr<std::optional<AwaitingOrder>> read_awaiting_order(postgres::Pool& pool,
-                                                                 const base::OrderId& order_id,
+                                                                 const ids::OrderId& order_id,
                                                                  base::Deadline deadline) {
   return postgres::maybe_one<AwaitingOrder>(pool.query(kReadAwaiting, {order_id.value}, deadline));
 }
 
 absl::StatusOr<std::optional<AwaitingOrder>> reserve_payment_read(postgres::Pool& pool,
-                                                                  const base::OrderId& order_id,
+                                                                  const ids::OrderId& order_id,
                                                                   base::Deadline deadline) {
   return postgres::maybe_one<AwaitingOrder>(
       update_schedule(pool, kReservePaymentRead, {order_id.value}, deadline));

@@ -19,7 +19,7 @@
 namespace bookstore::orders {
 
 struct AwaitingOrder {
-  base::OrderId order_id;
+  ids::OrderId order_id;
   int64_t revision = 0;
   std::string submit_bytes;  // The Submit, with an outdated clock and accept_before.
   std::string clock;
@@ -43,18 +43,18 @@ absl::StatusOr<bool> reschedule_payment(postgres::Pool& pool, const AwaitingOrde
                                         base::Deadline deadline);
 
 // Adds a wake-up (docs/protocol.md A10). Returns false if no such order awaits its payment.
-absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const base::OrderId& order_id,
+absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const ids::OrderId& order_id,
                                       base::Deadline deadline);
 
 // Returns nullopt if no such order awaits its payment.
 absl::StatusOr<std::optional<AwaitingOrder>> read_awaiting_order(postgres::Pool& pool,
-                                                                 const base::OrderId& order_id,
+                                                                 const ids::OrderId& order_id,
                                                                  base::Deadline deadline);
 
 // Like read_awaiting_order(), but also returns nullopt if this function has returned the order
 // within the last second, in any process.
 absl::StatusOr<std::optional<AwaitingOrder>> reserve_payment_read(postgres::Pool& pool,
-                                                                  const base::OrderId& order_id,
+                                                                  const ids::OrderId& order_id,
                                                                   base::Deadline deadline);
 
 struct PaymentBacklog {

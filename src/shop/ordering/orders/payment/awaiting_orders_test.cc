@@ -12,7 +12,7 @@ class AwaitingOrders : public OrdersStore {
  protected:
   static constexpr base::DurationMs kLongMs = 50'000;
 
-  base::OrderId awaiting() {
+  ids::OrderId awaiting() {
     Outcome checked =
         outcome(claim(new_claim("key" + std::to_string(++keys_))), State::kAwaitingPayment);
     EXPECT_TRUE(write(checked));
@@ -26,10 +26,10 @@ class AwaitingOrders : public OrdersStore {
   static bool reschedule(const AwaitingOrder& order, base::DurationMs delay_ms = kLongMs) {
     return reschedule_payment(pool(), order, delay_ms, /*urgent=*/false, deadline()).value();
   }
-  static bool mark(const base::OrderId& id) {
+  static bool mark(const ids::OrderId& id) {
     return mark_payment_due(pool(), id, deadline()).value();
   }
-  bool end(const base::OrderId& id, State to, const std::string& reason = "") {
+  bool end(const ids::OrderId& id, State to, const std::string& reason = "") {
     const ReviewDecision decision{
         .order_id = id, .to = to, .reason = reason, .submit_bytes = "submit"};
     return store_->end_payment_wait(decision, deadline()).value().has_value();
@@ -50,7 +50,7 @@ TEST_F(AwaitingOrders, NewOrderIsLeasedOnceAndAgainOnlyAfterLeaseOrPause) {
 }
 
 TEST_F(AwaitingOrders, WakeupDuringCallSurvivesCurrentAndFormerLeaseHolder) {
-  const base::OrderId id = awaiting();
+  const ids::OrderId id = awaiting();
   const AwaitingOrder former = lease().at(0);
   expire_leases();
   const AwaitingOrder current = lease().at(0);
@@ -66,7 +66,7 @@ TEST_F(AwaitingOrders, WakeupDuringCallSurvivesCurrentAndFormerLeaseHolder) {
 TEST_F(AwaitingOrders, NewOrderIsLeasedAlthoughOlderPollsAreDue) {
   for (int i = 0; i < 3; ++i) awaiting();
   for (const AwaitingOrder& order : lease()) reschedule(order, 0);
-  const base::OrderId newest = awaiting();
+  const ids::OrderId newest = awaiting();
   const auto leased = lease(1, 0);
   ASSERT_EQ(leased.size(), 1u);
   EXPECT_EQ(leased[0].order_id, newest);
@@ -90,10 +90,10 @@ TEST_F(AwaitingOrders, RequestKeepsItsLeaseUntilItReschedules) {
 }
 
 TEST_F(AwaitingOrders, ExactlyOneOfConcurrentResultsIsAppliedToEachOrder) {
-  std::vector<base::OrderId> ids(8);
-  for (base::OrderId& id : ids) id = awaiting();
+  std::vector<ids::OrderId> ids(8);
+  for (ids::OrderId& id : ids) id = awaiting();
   std::vector<std::jthread> callers;
-  for (const base::OrderId& id : ids) {
+  for (const ids::OrderId& id : ids) {
     for (const State to : {State::kSubmitting, State::kInReview}) {
       callers.emplace_back([this, id, to] {
         const bool won = end(id, to);
@@ -104,7 +104,7 @@ TEST_F(AwaitingOrders, ExactlyOneOfConcurrentResultsIsAppliedToEachOrder) {
 }
 
 TEST_F(AwaitingOrders, OnlyFirstResultEndsTheWait) {
-  const base::OrderId id = awaiting();
+  const ids::OrderId id = awaiting();
   EXPECT_TRUE(end(id, State::kRejected, "payment_abandoned"));
   EXPECT_FALSE(end(id, State::kSubmitting));
   EXPECT_FALSE(mark(id));
@@ -116,14 +116,14 @@ TEST_F(AwaitingOrders, AuthorisedOrderSendsNoNotification) {
   auto listener = postgres::Listener::open(database().conninfo(), {"order_changed"},
                                            database().clock(), deadline())
                       .value();
-  const base::OrderId authorised = awaiting(), declined = awaiting();
+  const ids::OrderId authorised = awaiting(), declined = awaiting();
   ASSERT_TRUE(end(authorised, State::kSubmitting));
   ASSERT_TRUE(end(declined, State::kRejected, "card_declined"));
   EXPECT_EQ(listener->wait(deadline()).value().value().payload, declined.value);
 }
 
 TEST_F(AwaitingOrders, TakeoverOfAuthorisedOrderStoresNewAcceptBefore) {
-  const base::OrderId id = awaiting();
+  const ids::OrderId id = awaiting();
   ASSERT_TRUE(end(id, State::kSubmitting));
   EXPECT_EQ(
       store_->take_over_expired(1, kLongMs, 777'000, deadline()).value().at(0).accept_before_ms,
@@ -144,7 +144,7 @@ TEST_F(AwaitingOrders, ReviewAfterAuthorisationEndsAfterFourDays) {
 }
 
 TEST_F(AwaitingOrders, SecondReadWithinOneSecondIsNotReserved) {
-  const base::OrderId id = awaiting();
+  const ids::OrderId id = awaiting();
   const auto reserved_with_last_read = [&](const std::string& time) {
     sql("UPDATE orders.orders SET payment_read_at = " + time);
     return reserve_payment_read(pool(), id, deadline()).value().has_value();
@@ -156,7 +156,7 @@ TEST_F(AwaitingOrders, SecondReadWithinOneSecondIsNotReserved) {
 }
 
 TEST_F(AwaitingOrders, OldestOrdersExpireAboveTheLimit) {
-  const base::OrderId oldest = awaiting();
+  const ids::OrderId oldest = awaiting();
   awaiting();
   for (const AwaitingOrder& order : lease()) reschedule(order);
   const PaymentBacklog backlog = trim_payment_backlog(pool(), 1, deadline()).value();

@@ -13,8 +13,8 @@ configure_file(example_files.cc.in example_files.cc @ONLY)
 bookstore_library(NAME shop_settings LAYER 3
   HDRS field.h settings_file.h
   SRCS field.cc settings_file.cc "${CMAKE_CURRENT_BINARY_DIR}/example_files.cc"
-  DEPS base catalogue_core markup shop_core transaction_verification_core
+  DEPS base catalogue_core markup money shop_core validation
   EXTERNAL absl toml)
 
-bookstore_test(NAME shop_settings_test LABELS fast pure DEPS shop_settings
+bookstore_test(NAME shop_settings_test LABELS fast pure DEPS shop_settings validation
   SRCS settings_file_test.cc)

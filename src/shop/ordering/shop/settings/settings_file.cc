@@ -8,12 +8,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
-#include "money/currency.h"
 #include "base/file.h"
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/price.h"
 #include "markup/markdown.h"
+#include "money/currency.h"
 #include "shop/settings/field.h"
 #include "validation/country.h"
 
@@ -21,7 +21,6 @@ namespace bookstore::shop {
 namespace {
 
 namespace fs = std::filesystem;
-namespace verification = transaction_verification;
 
 constexpr size_t kOwnerFileBytesMax = 256 * 1024;
 constexpr size_t kEntriesMax = 400;  // Of a list of zones, countries, currencies or rates.
@@ -33,7 +32,7 @@ constexpr int64_t kDeliveryDaysMax = 365;
 constexpr size_t kCopiedLineBytesMin = 60;
 
 void check_country(const Field& field, const std::string& code) {
-  if (verification::country_code(code) != verification::CountryCode::kAssigned)
+  if (validation::country_code(code) != validation::CountryCode::kAssigned)
     field.fail("'" + code + "' is not a country; use its ISO 3166-1 code, such as DE or GB");
 }
 
@@ -57,7 +56,7 @@ Seller read_seller(const Field& field) {
 // The key of `field` is the currency.
 DeliveryPrice read_delivery_price(const Field& field, bool example) {
   const bool any_currency = field.key() == kAllOthers;
-  const std::optional<int> decimals = any_currency ? 2 : base::currency_decimals(field.key());
+  const std::optional<int> decimals = any_currency ? 2 : money::currency_decimals(field.key());
   if (!decimals) field.fail("unknown currency; use its ISO 4217 code, such as EUR");
   const auto amount = [&](const Field& value) {
     return value.decimal(decimals.value_or(2), catalogue::kPriceMinorMax);
@@ -126,7 +125,7 @@ void add_zone(const Field& field, Settings& settings) {
 }
 
 void check_served_countries(const Field& zones, const Settings& settings, base::WallMs now_ms) {
-  for (const verification::AddressRule& rule : verification::address_rules()) {
+  for (const validation::AddressRule& rule : validation::address_rules()) {
     const std::string country(rule.country);
     const Zone* const zone = zone_for(settings, country);
     if (zone == nullptr || has_tax_rate(settings, *zone, country, now_ms)) continue;
@@ -147,7 +146,7 @@ void read_tax_place(const Field& field, TaxRate& rate, Settings& settings) {
   if (field.key() != kAllOthers) check_country(field, rate.country);
   if (field.key() == rate.country) return;
   auto& codes = settings.region_codes[rate.country];
-  for (const verification::Region& region : verification::regions()) {
+  for (const validation::Region& region : validation::regions()) {
     if (region.country != rate.country) continue;
     const std::vector<std::string> names = absl::StrSplit(std::string(region.names), '|');
     for (const std::string& name : names) codes[absl::AsciiStrToLower(name)] = names.front();

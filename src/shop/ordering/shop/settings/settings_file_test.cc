@@ -150,7 +150,7 @@ TEST(ExampleSettings, SellEverywhereInAnyCurrencyWithFreeStandardDeliveryToGerma
   const Settings& settings = example_settings();
   EXPECT_TRUE(settings.example && settings.prices_include_tax);
   EXPECT_EQ(settings.legal_pages.size(), kLegalPageIds.size());
-  for (const auto& rule : transaction_verification::address_rules()) {
+  for (const auto& rule : validation::address_rules()) {
     const std::string country(rule.country);
     const Zone* const zone = zone_for(settings, country);
     ASSERT_NE(zone, nullptr) << country;

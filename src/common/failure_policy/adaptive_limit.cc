@@ -1,10 +1,10 @@
-#include "resilience/adaptive_limit.h"
+#include "failure_policy/adaptive_limit.h"
 
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 namespace {
 
 constexpr double kGradientMin = 0.5;  // Lower bound of the gradient in one window.
@@ -105,4 +105,4 @@ bool submit_within(AdaptiveLimit& limit, base::WorkerPool& pool, TrafficClass tr
   return submitted;
 }
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

@@ -10,7 +10,7 @@
 #include "base/concurrency/worker_pool.h"
 #include "failure_policy/failure_policy.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 
 // Adaptive concurrency limit for a server's worker pool. It admits enough calls to keep the threads
 // busy and sheds the rest early, while the caller still has time to retry elsewhere or later.
@@ -69,4 +69,4 @@ class AdaptiveLimit {
                                  TrafficClass traffic_class, const base::Clock& clock,
                                  std::function<void()> task);
 
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

@@ -1,4 +1,4 @@
-#include "resilience/adaptive_limit.h"
+#include "failure_policy/adaptive_limit.h"
 
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@
 
 #include "base/random.h"
 
-namespace bookstore::resilience {
+namespace bookstore::failure_policy {
 namespace {
 
 // Simulates a server with four threads and a mean service time of 10 ms on a virtual clock. Calls
@@ -143,4 +143,4 @@ TEST(AdaptiveLimit, FallsWithLongQueueTimesDespiteAbandonedCalls) {
 }
 
 }  // namespace
-}  // namespace bookstore::resilience
+}  // namespace bookstore::failure_policy

@@ -20,7 +20,7 @@ foreach(folder IN ITEMS
     # layer 2
     lib/embedding common/rpc lib/http lib/otlp lib/postgres
     # layer 3
-    shop/ordering/shop shop/catalogue/catalogue shop/ordering/orders shop/ordering/cluster_record shop/ordering/executor_client common/operators common/participant common/process
+    shop/ordering/shop shop/catalogue/catalogue shop/ordering/orders shop/ordering/cluster_record shop/ordering/executor_client common/operators common/api common/participant common/process
     common/configuration
     # layer 4
     services/transaction_verification shop/ordering/shop/settings services/fraud_detection services/suggestions

@@ -5,10 +5,10 @@
 
 #include "base/clock.h"
 
-namespace bookstore::checkout {
+namespace bookstore::api {
 
-// HTTP status, title and retry behaviour of one error code that a checkout can return in an
-// application/problem+json response. The codes match those in openapi.json.
+// HTTP status, title and retry behaviour of one error code that a route can return in an
+// application/problem+json response.
 struct ProblemKind {
   std::string_view code;
   int status;
@@ -22,4 +22,4 @@ const ProblemKind& problem_kind(std::string_view code);
 // Returns all entries.
 std::span<const ProblemKind> problem_kinds();
 
-}  // namespace bookstore::checkout
+}  // namespace bookstore::api

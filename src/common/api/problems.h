@@ -1,29 +1,33 @@
 #pragma once
 
-#include <span>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "checkout/api/problems.h"
+#include "absl/status/status.h"
+#include "base/clock.h"
 #include "http/problem.h"
-#include "http/router.h"
 
-namespace bookstore::orchestrator {
+// Error responses (RFC 9457) as statuses, so that handlers can use the status macros. Thread-safe.
+namespace bookstore::api {
 
-// Returns the error types (code, HTTP status and title) that the orchestrator's routes define.
-// Those of a checkout are in src/shop/ordering/checkout/api/problems.h.
-std::span<const checkout::ProblemKind> route_problems();
+// Returns the status that makes a route respond with the problem `code`. `errors` lists the invalid
+// fields. A positive `retry_after_ms` replaces the code's default delay. CHECK-fails unless
+// problem_kinds.cc lists `code`.
+absl::Status problem(std::string_view code, std::string_view detail = "",
+                     const std::vector<http::ProblemError>& errors = {},
+                     base::DurationMs retry_after_ms = 0);
 
-// Returns the problem details response (RFC 9457) for `code`, including the request's trace id.
-// `errors` lists the invalid fields. A positive `retry_after_ms` replaces the code's default delay.
-// CHECK-fails if `code` is in neither of those two lists.
-http::Response error_response(const http::Exchange& exchange, std::string_view code,
-                              std::string detail = "", std::vector<http::ProblemError> errors = {},
-                              base::DurationMs retry_after_ms = 0);
+// Returns `invalid_parameter` with one error, such as "out_of_range", for the query parameter
+// `name`.
+absl::Status invalid_parameter(std::string_view name, std::string code, std::string detail);
 
-// Responds with error_response().
-void respond_error(http::Exchange& exchange, std::string_view code, std::string detail = "",
-                   std::vector<http::ProblemError> errors = {});
+// Returns the problem in `status`, without a trace id, or nullopt if problem() did not create it.
+std::optional<http::Problem> problem_of(const absl::Status& status);
 
-}  // namespace bookstore::orchestrator
+// Returns the response for `status`, which must come from problem(). It includes the request's
+// trace id and, for a 401, WWW-Authenticate (RFC 6750).
+http::Response error_response(const http::Request& request, const absl::Status& status);
+
+}  // namespace bookstore::api

@@ -1,10 +1,10 @@
-#include "orchestrator/middleware/request_headers.h"
+#include "api/request_headers.h"
 
 #include <algorithm>
 #include <charconv>
 #include <limits>
 
-namespace bookstore::orchestrator {
+namespace bookstore::api {
 namespace {
 
 std::string_view trim(std::string_view text) {
@@ -70,6 +70,22 @@ bool is_json_body(const http::Request& request) {
          equal_ignoring_case(parameter.substr(8), "\"utf-8\"");
 }
 
+std::optional<std::string_view> bearer_token(std::string_view authorization) {
+  constexpr std::string_view kScheme = "bearer ";
+  const bool is_bearer = authorization.size() >= kScheme.size() &&
+                         std::equal(kScheme.begin(), kScheme.end(), authorization.begin(),
+                                    [](char ours, char theirs) { return ours == (theirs | 0x20); });
+  if (!is_bearer) return std::nullopt;
+  return authorization.substr(kScheme.size());
+}
+
+std::optional<int64_t> required_revision(const http::Request& request) {
+  const std::string_view if_match = request.header("If-Match");
+  if (if_match.empty() || if_match == "*") return std::nullopt;
+  if (if_match.size() < 3 || if_match.front() != '"' || if_match.back() != '"') return 0;
+  return parse_number(if_match.substr(1, if_match.size() - 2), 1, INT64_MAX).value_or(0);
+}
+
 std::optional<int64_t> parse_number(std::string_view text, int64_t min, int64_t max) {
   int64_t number = 0;
   const char* end = text.data() + text.size();
@@ -86,4 +102,4 @@ http::Response conditional_response(const http::Request& request, std::string et
   return response;
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::api

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "http/message.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::api {
 
 // Returns true if `if_none_match`, a list of entity tags or *, matches `etag` by weak comparison
 // (RFC 9110, 13.1.2).
@@ -23,6 +23,14 @@ std::optional<base::DurationMs> preferred_wait_ms(const http::Headers& headers);
 // body has no Content-Encoding other than identity.
 bool is_json_body(const http::Request& request);
 
+// Returns the text after "Bearer " (case-insensitive) in an Authorization header value, or nullopt
+// if the value does not start with it. The token is not validated and may be empty.
+std::optional<std::string_view> bearer_token(std::string_view authorization);
+
+// Returns the revision in If-Match, or nullopt if any revision is acceptable. Returns 0, which
+// matches nothing, if the header is malformed.
+std::optional<int64_t> required_revision(const http::Request& request);
+
 // Parses all of `text` as a decimal integer. Returns nullopt if it is malformed or outside [min,
 // max].
 std::optional<int64_t> parse_number(std::string_view text, int64_t min, int64_t max);
@@ -32,4 +40,4 @@ std::optional<int64_t> parse_number(std::string_view text, int64_t min, int64_t 
 http::Response conditional_response(const http::Request& request, std::string etag,
                                     http::Response response);
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::api

@@ -1,8 +1,8 @@
-#include "orchestrator/middleware/request_headers.h"
+#include "api/request_headers.h"
 
 #include <gtest/gtest.h>
 
-namespace bookstore::orchestrator {
+namespace bookstore::api {
 namespace {
 
 TEST(EntityTags, MatchesWeakAndStrongTagsInList) {
@@ -68,4 +68,4 @@ TEST(Conditional, Returns304OnlyForMatchingEtag) {
 }
 
 }  // namespace
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::api

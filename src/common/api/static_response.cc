@@ -1,13 +1,13 @@
-#include "orchestrator/middleware/static_response.h"
+#include "api/static_response.h"
 
 #include <utility>
 
+#include "api/request_headers.h"
 #include "base/bytes.h"
 #include "http/accept.h"
 #include "http/compression.h"
-#include "orchestrator/middleware/request_headers.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::api {
 
 StaticResponse::StaticResponse(std::string content_type, std::string body,
                                std::string cache_control, http::Headers headers,
@@ -48,4 +48,4 @@ void StaticResponse::respond(http::Exchange& exchange) const {
   exchange.respond(std::move(response));
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::api

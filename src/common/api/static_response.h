@@ -5,7 +5,7 @@
 
 #include "http/router.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::api {
 
 // A 200 response that is constant for the lifetime of the process, such as a static file. The body
 // is compressed once in the constructor, because handlers run on the HTTP thread and must not delay
@@ -30,4 +30,4 @@ class StaticResponse {
   const http::Headers headers_;
 };
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::api

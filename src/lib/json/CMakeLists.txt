@@ -1,8 +1,8 @@
 bookstore_library(NAME json LAYER 1 PROFILE cpu_bound
-  HDRS field.h fwd.h json.h problem.h
+  HDRS encode.h field.h fwd.h json.h problem.h
   SRCS field.cc json.cc parse.cc problem.cc write.cc
   DEPS base
   EXTERNAL absl boost)
 
 bookstore_test(NAME json_test LABELS fast pure DEPS json EXTERNAL rapidcheck
-  SRCS field_test.cc parse_test.cc write_test.cc)
+  SRCS encode_test.cc field_test.cc parse_test.cc write_test.cc)

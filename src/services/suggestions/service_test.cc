@@ -8,7 +8,6 @@
 #include <optional>
 
 #include "base/random.h"
-#include "catalogue/exclusions.h"
 #include "checkers/order_registry.h"
 #include "rpc/client.h"
 #include "rpc/error_detail.h"
@@ -150,7 +149,10 @@ TEST_F(SuggestionsService, ExcludedBookDisappearsFromCachedListsButNotFromSearch
   ASSERT_THAT(ids(*similar("dune")), ElementsAre("hyperion", "walden"));
   ASSERT_THAT(ids(*suggest("ord_6")), ElementsAre("hyperion", "walden"));
   ASSERT_TRUE(
-      catalogue::exclude_from_suggestions("hyperion", TestDatabase::shared().pool(), deadline())
+      TestDatabase::shared()
+          .pool()
+          .query({"INSERT INTO catalogue.suggestion_exclusion (book_id) VALUES ('hyperion')"}, {},
+                 deadline())
           .ok());
   EXPECT_THAT(ids(*similar("dune")), ElementsAre("walden"));
   EXPECT_THAT(ids(*suggest("ord_6")), ElementsAre("walden"));

@@ -29,8 +29,8 @@ bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_tables
   SRCS tables/bookseller_files_test.cc tables/columns_test.cc tables/layouts_test.cc tables/people_test.cc tables/row_test.cc)
 
 bookstore_library(NAME catalogue LAYER 3
-  HDRS book_edit.h exclusions.h revision_blocks.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
-  SRCS book_edit.cc exclusions.cc revision_blocks.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
+  HDRS book_edit.h revision_blocks.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
+  SRCS book_edit.cc revision_blocks.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
   DEPS base catalogue_core money postgres)
 
 bookstore_library(NAME catalogue_files LAYER 4

@@ -1,8 +1,7 @@
-#include "orchestrator/admin_api/exclusion_routes.h"
+#include "catalogue_routes/exclusion_routes.h"
 
 #include <gtest/gtest.h>
 
-#include "catalogue/exclusions.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
@@ -55,7 +54,7 @@ TEST_F(ExclusionRoutesTest, ExclusionOutlastsItsBookAndCanBeRemoved) {
 
 TEST_F(ExclusionRoutesTest, FullListRejectsOnlyNewExclusions) {
   sql("INSERT INTO catalogue.suggestion_exclusion SELECT 'b' || generate_series(1, " +
-      std::to_string(catalogue::kExclusionsMax) + ")");
+      std::to_string(catalogue_routes::kExclusionsMax) + ")");
   EXPECT_EQ(change("POST", "dune"), 409);
   EXPECT_EQ(change("POST", "b1"), 204);
   EXPECT_EQ(change("DELETE", "b1"), 204);

@@ -1,8 +1,8 @@
 bookstore_library(NAME checkout_core LAYER 2
-  HDRS api/cart_json.h api/response.h api/field_reader.h api/card_number.h cleanup/protocol.h submission/clock_jump_guard.h validation/step_graph.h pricing.h api/problems.h api/request.h
-  SRCS api/cart_json.cc api/response.cc api/field_reader.cc api/card_number.cc cleanup/protocol.cc validation/step_graph.cc pricing.cc api/problems.cc
+  HDRS api/cart_json.h api/response.h api/field_reader.h api/card_number.h cleanup/protocol.h submission/clock_jump_guard.h validation/step_graph.h pricing.h api/request.h
+  SRCS api/cart_json.cc api/response.cc api/field_reader.cc api/card_number.cc cleanup/protocol.cc validation/step_graph.cc pricing.cc
        api/request.cc
-  DEPS base causality failure_policy ids json money orders_core resilience shop_core validation
+  DEPS api_core base causality failure_policy ids json money orders_core resilience shop_core validation
   EXTERNAL absl)
 
 bookstore_test(NAME checkout_core_test LABELS fast pure DEPS checkout_core EXTERNAL rapidcheck

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/status.h"
-#include "checkout/api/problems.h"
 #include "checkout/idempotency/recovery_secret.h"
 #include "checkout/quote.h"
 #include "orders/history_writer.h"

@@ -33,7 +33,8 @@ struct PricedOrder {
   bool voucher_unlimited = false;
 };
 
-// The reason that a request cannot be priced: a code from api/problems.h and the offending fields.
+// The reason that a request cannot be priced: a code from api/problem_kinds.cc and the offending
+// fields.
 struct PricingError {
   std::string code;
   std::vector<FieldError> errors;

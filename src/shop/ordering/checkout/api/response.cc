@@ -1,9 +1,9 @@
 #include "checkout/api/response.h"
 
+#include "api/problem_kinds.h"
 #include "base/check.h"
 #include "causality/vector_clock.h"
 #include "checkout/api/cart_json.h"
-#include "checkout/api/problems.h"
 #include "json/json.h"
 #include "orders/cards/declines.h"
 
@@ -74,7 +74,7 @@ void add_order_headers(Response& response, const ids::OrderId& order_id, int64_t
 }  // namespace
 
 Problem make_problem(std::string_view code, const std::string& order_id, std::string trace_id) {
-  const ProblemKind& kind = problem_kind(code);
+  const api::ProblemKind& kind = api::problem_kind(code);
   Problem problem;
   problem.status = kind.status;
   problem.code = std::string(kind.code);

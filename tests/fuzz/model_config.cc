@@ -4,7 +4,6 @@
 
 #include <cstdint>
 
-#include "embedding/loading/modules.h"
 #include "embedding/tokenizer/tokenizer_config.h"
 #include "expect.h"
 

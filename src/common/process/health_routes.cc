@@ -1,7 +1,7 @@
 #include "process/health_routes.h"
 
 #include "json/json.h"
-#include "telemetry/process_metrics.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::process {
 namespace {

@@ -17,7 +17,7 @@
 #include "configuration/option_table.h"
 #include "http/client.h"
 #include "process/version.h"
-#include "telemetry/process_metrics.h"
+#include "telemetry/metrics.h"
 #include "tests/fakes/telemetry/captured_log.h"
 
 namespace bookstore::process {

@@ -1,19 +1,19 @@
 # embedding_core is pure (WordPiece, batching, cache). embedding runs the model and links oneDNN.
 bookstore_library(NAME embedding_core LAYER 1 PROFILE cpu_bound
-  HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/vocabulary.h tokenizer/word_piece.h
-  SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/vocabulary.cc tokenizer/word_piece.cc
+  HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/word_piece.h
+  SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/word_piece.cc
   DEPS base
   EXTERNAL absl threads)
 
 bookstore_library(NAME embedding LAYER 2 PROFILE cpu_bound
-  HDRS bulk.h kernels/byte_kernels.h kernels/byte_linear.h loading/config_file.h encoder.h kernels/float_linear.h kernels/isa.h kernels/kernels.h
-       kernels/linear.h loading/manifest.h loading/mapped_file.h model.h loading/model_config.h loading/model_files.h loading/modules.h
-       kernels/panel_linear.h kernels/precision.h loading/safetensors.h tokenizer/tokenizer_config.h kernels/weight_arena.h
+  HDRS bulk.h kernels/byte_kernels.h loading/config_file.h encoder.h kernels/isa.h kernels/kernels.h
+       kernels/linear.h loading/manifest.h loading/mapped_file.h model.h loading/model_config.h loading/model_files.h
+       kernels/precision.h loading/safetensors.h tokenizer/tokenizer_config.h
        tokenizer/sentence_piece.h tokenizer/sentence_piece_library.h
-  SRCS bulk.cc kernels/byte_kernels.cc kernels/byte_kernels_baseline.cc kernels/byte_linear.cc encoder.cc
-       kernels/float_linear.cc kernels/isa.cc kernels/kernels.cc kernels/kernels_baseline.cc loading/mapped_file.cc model.cc
-       loading/model_config.cc loading/model_files.cc loading/modules.cc kernels/panel_linear.cc loading/safetensors.cc tokenizer/tokenizer_config.cc
-       kernels/weight_arena.cc tokenizer/sentence_piece.cc tokenizer/sentence_piece_library.cc
+  SRCS bulk.cc kernels/byte_kernels.cc kernels/byte_kernels_baseline.cc encoder.cc
+       kernels/isa.cc kernels/kernels.cc kernels/kernels_baseline.cc loading/mapped_file.cc model.cc
+       loading/model_config.cc loading/model_files.cc loading/safetensors.cc tokenizer/tokenizer_config.cc
+       kernels/linear.cc tokenizer/sentence_piece.cc tokenizer/sentence_piece_library.cc
   DEPS base json crypto embedding_core
   EXTERNAL absl threads dnnl sentencepiece)
 
@@ -48,5 +48,5 @@ endif()
 bookstore_test(NAME embedding_core_test LABELS fast pure DEPS embedding_core EXTERNAL rapidcheck
   SRCS batching_test.cc tokenizer/word_piece_test.cc vector_cache_test.cc)
 bookstore_test(NAME embedding_test DEPS embedding embedding_tiny_model EXTERNAL rapidcheck
-  SRCS bulk_test.cc kernels/byte_kernels_test.cc golden_test.cc kernels/kernels_test.cc kernels/linear_test.cc model_test.cc loading/modules_test.cc loading/safetensors_test.cc
+  SRCS bulk_test.cc kernels/byte_kernels_test.cc golden_test.cc kernels/kernels_test.cc kernels/linear_test.cc model_test.cc loading/model_config_test.cc loading/safetensors_test.cc
        tokenizer/sentence_piece_test.cc tokenizer/tokenizer_config_test.cc tokenizer/tokenizer_golden_test.cc)

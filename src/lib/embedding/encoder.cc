@@ -10,8 +10,7 @@
 #include "base/check.h"
 #include "base/status.h"
 #include "embedding/batching.h"
-#include "embedding/kernels/byte_linear.h"
-#include "embedding/kernels/float_linear.h"
+#include "embedding/kernels/linear.h"
 
 namespace bookstore::embedding {
 namespace {

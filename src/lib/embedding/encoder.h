@@ -10,7 +10,6 @@
 #include "embedding/kernels/kernels.h"
 #include "embedding/kernels/linear.h"
 #include "embedding/kernels/precision.h"
-#include "embedding/kernels/weight_arena.h"
 #include "embedding/loading/mapped_file.h"
 #include "embedding/loading/model_config.h"
 #include "embedding/loading/safetensors.h"

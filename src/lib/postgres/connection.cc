@@ -1,24 +1,88 @@
 #include "postgres/connection.h"
 
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include "base/clock.h"
+#include "telemetry/throttle.h"
 #include <libpq-fe.h>
 #include <poll.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <optional>
-
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/status.h"
 #include "postgres/connect.h"
-#include "postgres/statement_watch.h"
-#include "telemetry/throttle.h"
+#include <utility>
 
 namespace bookstore::postgres {
 namespace {
+
+
+
+constexpr base::DurationMs kSlowMs = 500;
+
+// Scoped timer for one database round trip. Logs `statement_slow` on destruction if it took at
+// least kSlowMs, whether or not it succeeded, throttled to one line per statement every 5 s. Logs
+// the start of `sql`, but never parameter values.
+class StatementWatch {
+ public:
+  // `statements` is the number of statements in the round trip, of which `sql` is one. `clock` and
+  // `sql` must outlive this object.
+  StatementWatch(const base::Clock& clock, std::string_view sql, size_t statements)
+      : clock_(clock), sql_(sql), statements_(statements), started_ms_(clock.steady_ms()) {}
+  ~StatementWatch() {
+    if (clock_.steady_ms() - started_ms_ >= kSlowMs) log_slow();
+  }
+  StatementWatch(const StatementWatch&) = delete;
+  StatementWatch& operator=(const StatementWatch&) = delete;
+
+ private:
+  void log_slow() const;
+
+  const base::Clock& clock_;
+  const std::string_view sql_;
+  const size_t statements_;
+  const base::SteadyMs started_ms_;
+};
+
+
+
+
+
+
+
+constexpr size_t kPrefixBytesMax = 100;
+constexpr base::DurationMs kSlowLogIntervalMs = 5'000;  // Log throttle, per statement.
+
+
+
+// Returns the first 100 bytes of `sql` after collapsing whitespace, followed by "…" if it is
+// longer.
+std::string statement_prefix(std::string_view sql) {
+  std::string text;
+  for (const char c : sql) {
+    if (text.size() == kPrefixBytesMax) return text + "…";
+    const bool blank = c == ' ' || c == '\n' || c == '\t';
+    if (blank && (text.empty() || text.back() == ' ')) continue;
+    text += blank ? ' ' : c;
+  }
+  return text;
+}
+
+void StatementWatch::log_slow() const {
+  const std::string statement = statement_prefix(sql_);
+  telemetry::Throttle("statement_slow", statement, kSlowLogIntervalMs)
+      .log(telemetry::Level::kWarning,
+           {{"duration_ms", std::to_string(clock_.steady_ms() - started_ms_)},
+            {"statement", statement},
+            {"other_statements", statements_ > 1 ? std::to_string(statements_ - 1) : ""}});
+}
+
 
 // Time that a cancelled statement has to finish before its connection is marked broken.
 constexpr base::DurationMs kCancelGraceMs = 500;
@@ -417,6 +481,18 @@ absl::StatusOr<std::vector<Result>> Connection::pipeline(std::span<const Item> i
   BOOKSTORE_CHECK(results.size() == all.size(), results.size(), " of ", all.size());
   results.erase(results.begin(), results.begin() + static_cast<ptrdiff_t>(opening.size()));
   return results;
+}
+
+size_t Batch::add(const Statement& statement, std::vector<Param> params) {
+  BOOKSTORE_CHECK(items_.size() < kBatchMax, "a batch exceeds kBatchMax statements; split it");
+  items_.push_back({statement.sql, std::move(params)});
+  return items_.size() - 1;
+}
+
+absl::StatusOr<std::vector<Result>> Batch::run(base::Deadline deadline) {
+  const std::vector<Connection::Item> items = std::exchange(items_, {});
+  if (items.empty()) return std::vector<Result>();
+  return connection_.pipeline(items, deadline);
 }
 
 }  // namespace bookstore::postgres

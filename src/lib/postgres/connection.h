@@ -9,7 +9,6 @@
 #include <string_view>
 #include <unordered_map>
 #include <vector>
-
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "raft/membership/conf_change.h"
+#include "raft/membership/configuration.h"
 
 namespace bookstore::raft {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "raft/quorum/joint.h"
+#include "raft/quorum.h"
 
 namespace bookstore::raft {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "raft/membership/conf_change.h"
+#include "raft/membership/configuration.h"
 
 namespace bookstore::raft {
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <vector>
 
-#include "raft/log/payload.h"
-#include "raft/quorum/joint.h"
+#include "raft/log/entry.h"
+#include "raft/quorum.h"
 
 namespace bookstore::raft {
 

@@ -1,7 +1,7 @@
 # Reads .xlsx workbooks.
 bookstore_library(NAME spreadsheet LAYER 2
-  HDRS archive.h cell_text.h xlsx.h
-  SRCS archive.cc cell_text.cc xlsx.cc
+  HDRS cell_text.h xlsx.h
+  SRCS cell_text.cc xlsx.cc
   DEPS base markup
   EXTERNAL absl zip)
 

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 #include <vector>
-
 #include "absl/status/statusor.h"
 #include "base/csv.h"
 

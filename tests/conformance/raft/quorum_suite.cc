@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <map>
 
-#include "raft/quorum/joint.h"
+#include "raft/quorum.h"
 #include "tests/conformance/raft/comparison.h"
 #include "tests/conformance/raft/suite.h"
 

@@ -5,7 +5,7 @@
 
 #include "embedding/kernels/kernels.h"
 
-// int8 matrix multiplication kernels, used by byte_linear.h. They multiply uint8 activations by
+// int8 matrix multiplication kernels, used by linear.h. They multiply uint8 activations by
 // int8 weights and accumulate exactly in int32. As in kernels.h, one source (byte_kernels_impl.inc)
 // is compiled per instruction set. All variants produce the same sums.
 namespace bookstore::embedding {

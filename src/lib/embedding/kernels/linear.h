@@ -3,10 +3,36 @@
 #include <cstddef>
 #include <string>
 #include <vector>
-
 #include "embedding/kernels/kernels.h"
+#include <memory>
+#include <span>
+#include "absl/status/statusor.h"
 
 namespace bookstore::embedding {
+
+// Bump allocator for the encoder's weights. Short queries are limited by memory bandwidth, so the
+// weights are stored contiguously on huge pages, in the order in which a forward pass reads them.
+// The destructor frees everything. Not thread-safe.
+class WeightArena {
+ public:
+  static constexpr size_t kAlignment = 64;
+
+  // Reserves `bytes` of address space, and CHECK-fails if that is not possible. Memory is committed
+  // on first write.
+  explicit WeightArena(size_t bytes);
+  WeightArena(WeightArena&& other) noexcept;
+  WeightArena& operator=(WeightArena&&) = delete;
+  ~WeightArena();
+
+  // Returns `bytes` of zeroed memory aligned to kAlignment. CHECKs that the arena has room.
+  void* allocate(size_t bytes);
+
+ private:
+  void* mapping_ = nullptr;
+  size_t mapping_bytes_ = 0;
+  char* next_ = nullptr;
+  char* end_ = nullptr;
+};
 
 // Interface of the encoder's linear layers: y = post_op(x Wᵀ + b) on row-major matrices,
 // implemented in fp32 and int8. Immutable and thread-safe. Computes on the calling thread only.
@@ -28,5 +54,45 @@ class Linear {
   // Returns the implementation's name for logging, such as "brg:avx512_core" or "int8 avx512_vnni".
   virtual std::string implementation() const = 0;
 };
+
+// Creates an fp32 linear layer that stores its weights in panels (contiguous blocks of columns) and
+// uses Kernels::multiply (kernels.h) for all row counts. make_float_linear() falls back to it if
+// oneDNN offers no panel layout. oneDNN would then read the plain matrix, whose long strides defeat
+// hardware prefetching, and be slower (docs/adr/0014).
+//
+// `weight` is [out × in] and `bias` is [out]; both are copied. The weights are stored in `arena`,
+// which must outlive the layer.
+std::unique_ptr<const Linear> make_panel_linear(const Linear::Shape& shape,
+                                                std::span<const float> weight,
+                                                std::span<const float> bias, WeightArena& arena);
+
+// fp32 linear layer. This is the only module that uses oneDNN (2.6 and 3.x).
+//
+// The weights are reordered once into oneDNN's preferred layout for this CPU. oneDNN multiplies
+// whole blocks of kFloatBlockRows rows. The remaining rows, and therefore all short queries, use
+// the kernel in kernels.h, which reads the same weights and is faster for few rows (docs/adr/0014).
+// Blocking also bounds the number of oneDNN primitives: one per block count, created on first use.
+// If that kernel cannot read oneDNN's layout, linear.h handles all rows.
+inline constexpr size_t kFloatBlockRows = 64;
+
+// Creates the layer. `weight` is [out × in] and `bias` is [out]; both are copied. The weights are
+// stored in `arena`, which must outlive the layer. Returns Internal if oneDNN reports an error.
+absl::StatusOr<std::unique_ptr<const Linear>> make_float_linear(const Linear::Shape& shape,
+                                                                std::span<const float> weight,
+                                                                std::span<const float> bias,
+                                                                WeightArena& arena);
+
+// Creates an int8 linear layer with dynamic quantisation. Weights are quantised once, with one
+// scale per output. Activations are quantised on each run, with one scale and zero point per row.
+// The input columns listed in `outliers`, and their weights, stay in fp32, because their large
+// activations would reduce the precision of all other columns.
+//
+// `weight` is [out × in] and `bias` is [out] (CHECKed); both are copied. The weights are stored in
+// `arena`, which must outlive the layer.
+std::unique_ptr<const Linear> make_byte_linear(const Linear::Shape& shape,
+                                               std::span<const float> weight,
+                                               std::span<const float> bias,
+                                               std::span<const size_t> outliers,
+                                               WeightArena& arena);
 
 }  // namespace bookstore::embedding

@@ -4,9 +4,6 @@
 
 #include <cmath>
 
-#include "embedding/kernels/byte_linear.h"
-#include "embedding/kernels/float_linear.h"
-#include "embedding/kernels/panel_linear.h"
 #include "tests/fakes/embedding/plain_product.h"
 
 namespace bookstore::embedding {

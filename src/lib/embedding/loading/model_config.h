@@ -2,8 +2,8 @@
 
 #include <cstddef>
 #include <string_view>
-
 #include "absl/status/statusor.h"
+#include <string>
 
 namespace bookstore::embedding {
 
@@ -30,5 +30,21 @@ struct ModelConfig {
 // Parses config.json. Returns InvalidArgument unless it describes a BERT that Encoder supports:
 // erf-based GELU, absolute position embeddings and a head size of 32 or 64.
 absl::StatusOr<ModelConfig> parse_model_config(std::string_view json_text);
+
+// The sentence-transformers pipeline from modules.json: Transformer, Pooling and optionally
+// Normalize. Paths are relative to the model folder. The defaults apply if there is no
+// modules.json.
+struct Modules {
+  std::string transformer_path;
+  std::string pooling_path;  // If empty, there is no pooling config and mean pooling applies.
+  bool normalize = true;
+};
+
+// Parses modules.json. Returns InvalidArgument for any other pipeline, because skipping a module
+// would change every vector.
+absl::StatusOr<Modules> parse_modules(std::string_view modules_json);
+// Parses the Pooling module's config.json in either format that sentence-transformers has used.
+// `name` appears in error messages. Returns InvalidArgument unless the mode is mean or CLS.
+absl::StatusOr<Pooling> parse_pooling(const std::string& name, std::string_view config_json);
 
 }  // namespace bookstore::embedding

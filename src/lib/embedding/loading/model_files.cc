@@ -9,7 +9,7 @@
 #include "crypto/hash.h"
 #include "embedding/loading/config_file.h"
 #include "embedding/tokenizer/sentence_piece.h"
-#include "embedding/tokenizer/vocabulary.h"
+#include "embedding/tokenizer/word_piece.h"
 
 namespace bookstore::embedding {
 namespace {

@@ -11,7 +11,6 @@
 #include "embedding/loading/manifest.h"
 #include "embedding/loading/mapped_file.h"
 #include "embedding/loading/model_config.h"
-#include "embedding/loading/modules.h"
 #include "embedding/tokenizer/tokenizer_config.h"
 
 namespace bookstore::embedding {

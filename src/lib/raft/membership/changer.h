@@ -5,8 +5,8 @@
 #include <variant>
 #include <vector>
 
-#include "raft/membership/conf_change.h"
-#include "raft/tracker/tracker.h"
+#include "raft/membership/configuration.h"
+#include "raft/tracker.h"
 
 namespace bookstore::raft {
 

@@ -1,4 +1,4 @@
-#include "embedding/loading/modules.h"
+#include "embedding/loading/model_config.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,17 +1,44 @@
 #pragma once
 
+#include <initializer_list>
+#include <string>
+#include <vector>
+#include "raft/types.h"
 #include <algorithm>
 #include <array>
 #include <concepts>
 #include <optional>
 #include <span>
-#include <vector>
-
-#include "raft/node_set.h"
 
 namespace bookstore::raft {
 
-// Commit index and election result for one set of voters. joint.h combines two sets.
+// NodeSet is a small sorted set of node ids, used for voters and learners. Iteration is always in
+// ascending order, which keeps the Raft core deterministic. Not thread-safe.
+class NodeSet {
+ public:
+  NodeSet() = default;
+  NodeSet(std::initializer_list<NodeId> ids);
+  explicit NodeSet(const std::vector<NodeId>& ids);
+
+  void insert(NodeId id);
+  void erase(NodeId id);
+  bool contains(NodeId id) const;
+  bool empty() const { return ids_.empty(); }
+  size_t size() const { return ids_.size(); }
+  auto begin() const { return ids_.begin(); }
+  auto end() const { return ids_.end(); }
+  const std::vector<NodeId>& ids() const { return ids_; }
+
+  // Example: "(1 2 3)"
+  std::string to_string() const;
+
+  friend bool operator==(const NodeSet&, const NodeSet&) = default;
+
+ private:
+  std::vector<NodeId> ids_;  // Invariant: strictly ascending.
+};
+
+// Commit index and election result for one set of voters. quorum.h combines two sets.
 enum class VoteResult : uint8_t { kPending, kLost, kWon };
 const char* to_string(VoteResult result);
 
@@ -63,6 +90,38 @@ VoteResult vote_result(const NodeSet& voters, const Vote& vote) {
     if (cast_vote.has_value()) ++(*cast_vote ? granted : rejected);
   }
   return vote_result(voters.size(), granted, rejected);
+}
+
+// JointVoters holds the voters of a configuration: one set, or two during joint consensus (Raft
+// paper §6, thesis §4.3). Elections and commits need a majority of each set. `outgoing` is empty if
+// the configuration is not joint.
+struct JointVoters {
+  NodeSet incoming;
+  NodeSet outgoing;
+
+  bool joint() const { return !outgoing.empty(); }
+  bool contains(NodeId id) const { return incoming.contains(id) || outgoing.contains(id); }
+  NodeSet all() const;
+
+  // Example: "(1 2 3)" or "(1 2 3)&&(1)"
+  std::string to_string() const;
+
+  friend bool operator==(const JointVoters&, const JointVoters&) = default;
+};
+
+// Returns the largest index acknowledged by a majority of both sets.
+template <AckedIndex Acked>
+Index committed_index(const JointVoters& voters, const Acked& acked) {
+  return std::min(committed_index(voters.incoming, acked), committed_index(voters.outgoing, acked));
+}
+
+// Returns kLost if either vote is lost, kWon if both are won, and kPending otherwise.
+VoteResult combine_vote_results(VoteResult incoming, VoteResult outgoing);
+
+template <CastVote Vote>
+VoteResult vote_result(const JointVoters& voters, const Vote& vote) {
+  return combine_vote_results(vote_result(voters.incoming, vote),
+                              vote_result(voters.outgoing, vote));
 }
 
 }  // namespace bookstore::raft

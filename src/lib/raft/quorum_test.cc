@@ -3,7 +3,7 @@
 
 #include "base/random.h"
 #include "gtest/gtest.h"
-#include "raft/quorum/joint.h"
+#include "raft/quorum.h"
 
 namespace bookstore::raft {
 namespace {

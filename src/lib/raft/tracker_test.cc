@@ -1,4 +1,4 @@
-#include "raft/tracker/progress.h"
+#include "raft/tracker.h"
 
 #include "gtest/gtest.h"
 

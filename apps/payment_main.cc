@@ -15,7 +15,6 @@
 #include "payment/stripe/stripe_options.h"
 #include "payment/stripe/stripe_provider.h"
 #include "payment/vault.h"
-#include "payment/vault_sweeper.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
 #include "process/database_options.h"

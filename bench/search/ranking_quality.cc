@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/text/byte_order_mark.h"
 #include "base/text/utf8.h"
 #include "ids/ids.h"
 #include "learning/list_metrics.h"

@@ -7,7 +7,7 @@
 #include "base/file.h"
 #include "contracts/methods.h"
 #include "orders/store.h"
-#include "payment/vault_sweeper.h"
+#include "payment/vault.h"
 #include "platform/state/state_dir.h"
 #include "running_platform.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/text/byte_order_mark.h"
+#include "base/text/utf8.h"
 
 namespace bookstore::base {
 

@@ -1,6 +1,7 @@
 #include "base/file.h"
 
 #include <fcntl.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -107,6 +108,16 @@ absl::Status write_file(const std::filesystem::path& path, std::string_view cont
     if (absl::Status synced = sync_parent_directory(path); !synced.ok()) return synced;
   }
   return status;
+}
+
+std::optional<uint64_t> free_space(const std::string& folder) {
+  struct statvfs status {};
+  if (::statvfs(folder.c_str(), &status) != 0) return std::nullopt;
+  return static_cast<uint64_t>(status.f_bavail) * status.f_frsize;
+}
+
+std::string format_mebibytes(uint64_t bytes) {
+  return std::to_string(bytes >> 20) + " MiB";
 }
 
 }  // namespace bookstore::base

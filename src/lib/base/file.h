@@ -3,7 +3,9 @@
 #include <sys/types.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -48,5 +50,12 @@ absl::Status rename_durably(const std::filesystem::path& from, const std::filesy
 // is NOT_FOUND, ALREADY_EXISTS, PERMISSION_DENIED (also for a read-only file system),
 // RESOURCE_EXHAUSTED (disk full or quota exceeded), or UNAVAILABLE for any other errno.
 absl::Status file_error(std::string_view action, const std::filesystem::path& path);
+
+// Returns the bytes available to unprivileged processes on the file system that contains `folder`,
+// or nullopt if statvfs() fails.
+std::optional<uint64_t> free_space(const std::string& folder);
+
+// Formats a size in whole mebibytes, rounded down, such as "12 MiB".
+std::string format_mebibytes(uint64_t bytes);
 
 }  // namespace bookstore::base

@@ -5,8 +5,8 @@ bookstore_library(NAME http_user_agent LAYER 1
   EXTERNAL absl curl)
 
 bookstore_library(NAME http LAYER 2
-  HDRS accept.h address.h body_limit_override.h chunk_decoder.h client.h compression.h cross_origin.h forwarding_exchange.h message.h net.h pending_exchange.h problem.h public_url.h request_reader.h router.h server.h session.h trusted_proxies.h
-  SRCS accept.cc address.cc chunk_decoder.cc client.cc compression.cc cross_origin.cc message.cc problem.cc public_url.cc render_response.cc request_reader.cc router.cc server.cc session.cc session_stream.cc trusted_proxies.cc
+  HDRS accept.h address.h body_limit_override.h client.h compression.h cross_origin.h forwarding_exchange.h message.h net.h pending_exchange.h problem.h public_url.h request_reader.h router.h server.h session.h trusted_proxies.h
+  SRCS accept.cc address.cc client.cc compression.cc cross_origin.cc message.cc problem.cc public_url.cc request_reader.cc router.cc server.cc session.cc session_stream.cc trusted_proxies.cc
   DEPS base http_user_agent json telemetry
   EXTERNAL absl boost threads zlib)
 

@@ -1,28 +1,28 @@
 #include "postgres/connection.h"
 
-#include <cstddef>
-#include <string>
-#include <string_view>
-#include "base/clock.h"
-#include "telemetry/throttle.h"
 #include <libpq-fe.h>
 #include <poll.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <cstddef>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
 #include "base/check.h"
+#include "base/clock.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/status.h"
 #include "postgres/connect.h"
-#include <utility>
+#include "telemetry/throttle.h"
 
 namespace bookstore::postgres {
 namespace {
-
-
 
 constexpr base::DurationMs kSlowMs = 500;
 
@@ -50,16 +50,8 @@ class StatementWatch {
   const base::SteadyMs started_ms_;
 };
 
-
-
-
-
-
-
 constexpr size_t kPrefixBytesMax = 100;
 constexpr base::DurationMs kSlowLogIntervalMs = 5'000;  // Log throttle, per statement.
-
-
 
 // Returns the first 100 bytes of `sql` after collapsing whitespace, followed by "…" if it is
 // longer.
@@ -82,7 +74,6 @@ void StatementWatch::log_slow() const {
             {"statement", statement},
             {"other_statements", statements_ > 1 ? std::to_string(statements_ - 1) : ""}});
 }
-
 
 // Time that a cancelled statement has to finish before its connection is marked broken.
 constexpr base::DurationMs kCancelGraceMs = 500;

@@ -45,8 +45,7 @@ enum class StepResult : uint8_t {
 //   core.cc         terms, roles, sending            §5.1
 //   election.cc     votes, PreVote, CheckQuorum      §5.2, §5.4.1, thesis §6.2, §9.6
 //   follower.cc     appends, heartbeats, snapshots   §5.3, §7
-//   leader.cc       proposals, acknowledgements      §5.3, thesis §3.10
-//   leader.cc  sending entries, committing      §5.3, §5.4.2, thesis §10.2
+//   leader.cc       proposals, replication, commit   §5.3, §5.4.2, thesis §3.10, §10.2
 //   membership.cc   configuration changes            §6, thesis §4
 //   reads.cc        ReadIndex                        thesis §6.4
 //   repair.cc       recovery from a corrupt log      docs/adr/0025
@@ -154,8 +153,6 @@ class Core {
   void handle_heartbeat_resp(const Message& message, Progress& peer);
   void handle_transfer(NodeId to, const Progress& peer);
   void send_timeout_now(NodeId to);
-
-  // leader.cc
   void send_append(NodeId to) { maybe_send_append(to, true); }
   bool maybe_send_append(NodeId to, bool even_if_empty);
   bool maybe_send_snapshot(NodeId to, Progress& peer);

@@ -1,4 +1,5 @@
 #include <algorithm>
+
 #include "base/check.h"
 #include "raft/core.h"
 

@@ -1,9 +1,10 @@
 #include "raft/quorum.h"
 
 #include <algorithm>
+#include <functional>
+
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include <functional>
 
 namespace bookstore::raft {
 

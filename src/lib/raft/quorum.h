@@ -1,14 +1,15 @@
 #pragma once
 
-#include <initializer_list>
-#include <string>
-#include <vector>
-#include "raft/types.h"
 #include <algorithm>
 #include <array>
 #include <concepts>
+#include <initializer_list>
 #include <optional>
 #include <span>
+#include <string>
+#include <vector>
+
+#include "raft/types.h"
 
 namespace bookstore::raft {
 
@@ -38,7 +39,7 @@ class NodeSet {
   std::vector<NodeId> ids_;  // Invariant: strictly ascending.
 };
 
-// Commit index and election result for one set of voters. quorum.h combines two sets.
+// Commit index and election result for one set of voters. JointVoters combines two sets.
 enum class VoteResult : uint8_t { kPending, kLost, kWon };
 const char* to_string(VoteResult result);
 

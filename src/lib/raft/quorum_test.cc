@@ -1,9 +1,10 @@
+#include "raft/quorum.h"
+
 #include <algorithm>
 #include <map>
 
 #include "base/random.h"
 #include "gtest/gtest.h"
-#include "raft/quorum.h"
 
 namespace bookstore::raft {
 namespace {

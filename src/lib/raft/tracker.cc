@@ -1,8 +1,9 @@
 #include "raft/tracker.h"
 
-#include "base/check.h"
 #include <algorithm>
+
 #include "absl/strings/str_cat.h"
+#include "base/check.h"
 
 namespace bookstore::raft {
 

@@ -3,11 +3,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include "raft/types.h"
-#include <string>
 #include <map>
 #include <optional>
+#include <string>
+
 #include "raft/membership/configuration.h"
+#include "raft/types.h"
 
 namespace bookstore::raft {
 

@@ -1,26 +1,24 @@
 #include "spreadsheet/xlsx.h"
 
+#include <zip.h>
+
+#include <charconv>
 #include <cstddef>
+#include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
-#include "absl/status/statusor.h"
-#include "markup/xml.h"
-#include <zip.h>
-#include "base/status.h"
-#include <charconv>
-#include <filesystem>
-#include <map>
-#include "spreadsheet/cell_text.h"
 
-struct zip;
+#include "absl/status/statusor.h"
+#include "base/status.h"
+#include "markup/xml.h"
+#include "spreadsheet/cell_text.h"
 
 namespace bookstore::spreadsheet {
 namespace {
-
-
 
 // The XML parts of a ZIP archive in memory. All errors are InvalidArgument. Not thread-safe.
 class Archive {
@@ -42,16 +40,10 @@ class Archive {
   size_t bytes_left_;
 };
 
-
-
-
-
 absl::Status damaged_archive(const std::string& detail) {
   return absl::InvalidArgumentError("the workbook is damaged or incomplete (" + detail +
                                     "); download or save it again");
 }
-
-
 
 Archive::Archive(zip* archive, size_t uncompressed_bytes_max)
     : archive_(archive, &zip_discard), bytes_left_(uncompressed_bytes_max) {}
@@ -94,7 +86,6 @@ absl::Status Archive::read(const std::string& part, std::vector<std::string> nam
   }
   return absl::OkStatus();
 }
-
 
 using markup::XmlElement;
 

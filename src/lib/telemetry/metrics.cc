@@ -3,14 +3,16 @@
 #include <prometheus/counter.h>
 #include <prometheus/gauge.h>
 #include <prometheus/histogram.h>
+#include <prometheus/metric_family.h>
 #include <prometheus/registry.h>
 #include <prometheus/text_serializer.h>
-#include <mutex>
-#include <prometheus/metric_family.h>
 #include <time.h>
+
 #include <cstdlib>
+#include <mutex>
 #include <string_view>
 #include <vector>
+
 #include "base/file.h"
 #include "telemetry/descriptors.h"
 

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/mman.h>
+
 #include <ctime>
 #include <latch>
 #include <thread>
@@ -44,7 +45,6 @@ TEST(Metrics, CollectorUpdatesCounterOnRender) {
   count = 9;
   EXPECT_THAT(registry.render(), HasSubstr("calls_total 9"));
 }
-
 
 double process_metric(const std::string& name) {
   const std::string text = render_process_metrics();

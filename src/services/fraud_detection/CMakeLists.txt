@@ -1,15 +1,15 @@
 # Fraud scoring: a pure core (features, scorer, velocity counters) and the gRPC service.
 bookstore_library(NAME fraud_detection_core LAYER 1 PROFILE cpu_bound
   HDRS assessment.h counters.h features.h labels/evidence.h learning/example.h learning/model.h lru_map.h scorer.h
-       read_watermark.h tables/country_tables.h tables/email_domain.h tables/exchange_rates.h windows.h
+       read_watermark.h tables.h
   SRCS assessment.cc counters.cc features.cc labels/evidence.cc learning/model.cc scorer.cc
-       tables/country_tables.cc tables/email_domain.cc tables/exchange_rates.cc
+       tables.cc
   DEPS base i18n money
   EXTERNAL absl)
 
 bookstore_test(NAME fraud_detection_core_test LABELS fast pure DEPS fraud_detection_core money EXTERNAL rapidcheck
   SRCS counters_test.cc features_test.cc labels/evidence_test.cc lru_map_test.cc scorer_test.cc
-       read_watermark_test.cc windows_test.cc)
+       read_watermark_test.cc)
 
 # Embeds data/fraud_rules.json as the default rule set, used when no rules file is given.
 set(rules "${CMAKE_SOURCE_DIR}/data/fraud_rules.json")
@@ -32,9 +32,8 @@ bookstore_test(NAME fraud_detection_learning_test LABELS fast pure DEPS fraud_de
 
 # Backtests, baselines and the check before a model's promotion.
 bookstore_library(NAME fraud_detection_evaluation LAYER 3
-  HDRS evaluation/backtest.h evaluation/baselines.h evaluation/metrics.h evaluation/periods.h evaluation/promotion.h
+  HDRS evaluation/backtest.h evaluation/baselines.h evaluation/metrics.h evaluation/periods.h
   SRCS evaluation/backtest.cc evaluation/baselines.cc evaluation/metrics.cc evaluation/periods.cc
-       evaluation/promotion.cc
   DEPS base fraud_detection_core fraud_detection_learning learning
   EXTERNAL absl)
 

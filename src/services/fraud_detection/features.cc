@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "fraud_detection/tables/country_tables.h"
-#include "fraud_detection/tables/email_domain.h"
+#include "fraud_detection/tables.h"
 
 namespace bookstore::fraud_detection {
 namespace {

@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "fraud_detection/counters.h"
 #include "fraud_detection/labels/evidence.h"
-#include "fraud_detection/tables/exchange_rates.h"
+#include "fraud_detection/tables.h"
 
 namespace bookstore::fraud_detection {
 
@@ -36,7 +36,7 @@ struct Order {
 // The features other than the counts per subject. New ones must be added at the end.
 // Boolean features are 0 or 1. Rules refer to a feature by its name (feature_name()).
 enum class Feature : size_t {
-  kAmount,  // In euros (tables/exchange_rates.h).
+  kAmount,  // In euros (tables.h).
   kQuantityMax,
   kItems,
   kExpress,

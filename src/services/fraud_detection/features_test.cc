@@ -4,8 +4,7 @@
 
 #include <set>
 
-#include "fraud_detection/tables/country_tables.h"
-#include "fraud_detection/tables/email_domain.h"
+#include "fraud_detection/tables.h"
 #include "money/currency.h"
 #include "tests/fakes/fraud_detection/test_orders.h"
 

@@ -6,7 +6,7 @@
 
 #include "base/text/fold.h"
 #include "crypto/hash.h"
-#include "fraud_detection/tables/email_domain.h"
+#include "fraud_detection/tables.h"
 #include "keys/platform_key.h"
 
 namespace bookstore::fraud_detection {

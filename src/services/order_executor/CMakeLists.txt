@@ -2,15 +2,15 @@
 # It makes no system calls for I/O, so the simulator and the TSan tests can run it. The POSIX
 # implementation of Disk is a separate target.
 bookstore_library(NAME order_executor_core LAYER 2 PROFILE cpu_bound
-  HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/dispatch_queue.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h replication/election_timeout.h
-       coordinator/order_clocks.h state_machine/order_state_machine.h state_machine/order_state.h storage/partial_snapshot.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
-       replication/snapshot_chunks.h storage/snapshot_store.h replication/state_hash_check.h transport/peer_metadata.h clock/cluster_clock.h clock/clock_checkpoint.h
+  HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h
+       coordinator/order_clocks.h state_machine/order_state_machine.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
+       replication/snapshot_chunks.h storage/snapshot_store.h replication/state_hash_check.h transport/peer_metadata.h clock/cluster_clock.h
        coordinator/two_phase_commit.h storage/wal.h storage/wal_format.h storage/wal_recovery.h storage/log_file_watch.h
-  SRCS state_machine/admin_commands.cc storage/bootstrap.cc state_machine/dispatch_queue.cc state_machine/commands.cc state_machine/format_version.cc storage/raft_storage.cc
-       transport/peer_message.cc state_machine/serialization.cc replication/raft_driver.cc replication/raft_driver_snapshots.cc replication/membership.cc replication/election_timeout.cc coordinator/order_clocks.cc state_machine/order_state_machine.cc
-       storage/partial_snapshot.cc storage/hard_state_store.cc replication/replica.cc replication/replica_consistency.cc replication/replica_membership.cc replication/replica_leader.cc
-       replication/snapshot_chunks.cc storage/snapshot_store.cc replication/state_hash_check.cc clock/cluster_clock.cc clock/clock_checkpoint.cc coordinator/two_phase_commit.cc storage/wal.cc
-       storage/wal_repair.cc storage/wal_format.cc storage/wal_recovery.cc storage/log_file_watch.cc
+  SRCS state_machine/admin_commands.cc storage/bootstrap.cc state_machine/commands.cc state_machine/format_version.cc storage/raft_storage.cc
+       transport/peer_message.cc state_machine/serialization.cc replication/raft_driver.cc replication/membership.cc coordinator/order_clocks.cc state_machine/order_state_machine.cc
+       storage/hard_state_store.cc replication/replica.cc replication/replica_consistency.cc replication/replica_membership.cc replication/replica_leader.cc
+       replication/snapshot_chunks.cc storage/snapshot_store.cc replication/state_hash_check.cc clock/cluster_clock.cc coordinator/two_phase_commit.cc storage/wal.cc
+       storage/wal_format.cc storage/wal_recovery.cc storage/log_file_watch.cc
   DEPS base causality crash ids money orders_core raft
   EXTERNAL absl)
 
@@ -21,16 +21,15 @@ bookstore_library(NAME order_executor_disk LAYER 3
 # TSan.
 bookstore_library(NAME order_executor_node LAYER 3
   HDRS server/task_queue.h server/recent_durations.h server/node.h transport/transport.h
-       member/first_state.h member/identity.h member/join.h member/log_comparison.h member/member.h member/peer_filter.h
-  SRCS member/first_state.cc member/identity.cc member/log_comparison.cc member/member.cc member/member_database.cc member/peer_filter.cc
-       server/node.cc server/node_cluster.cc server/node_database.cc server/node_status.cc
+       member/first_state.h member/identity.h member/join.h member/log_comparison.h member/member.h
+  SRCS member/first_state.cc member/identity.cc member/log_comparison.cc member/member.cc member/member_database.cc
+       server/node.cc server/node_status.cc
   DEPS base causality cluster_record_core order_executor_core EXTERNAL absl threads)
 
 bookstore_library(NAME order_executor LAYER 4
   HDRS server/event_log.h metrics.h options.h server/projector.h coordinator/rpc_participants.h transport/grpc_transport.h server/service.h server/status_log.h
-       server/proto_convert.h
   SRCS server/event_log.cc metrics.cc options.cc server/projector.cc coordinator/rpc_participants.cc
-       transport/grpc_transport.cc server/service.cc server/service_admin.cc server/service_cluster.cc server/service_list_orders.cc server/status_log.cc server/proto_convert.cc
+       transport/grpc_transport.cc server/service.cc server/status_log.cc
   DEPS base causality cluster_record contracts crash forced_breakers order_executor_disk order_executor_node orders
        participant postgres process rpc telemetry
   EXTERNAL absl threads)

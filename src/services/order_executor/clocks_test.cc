@@ -1,7 +1,6 @@
 // Tests ClusterClock, its checkpoint file, and the per-order vector clocks in OrderClocks.
 #include <gtest/gtest.h>
 
-#include "order_executor/clock/clock_checkpoint.h"
 #include "order_executor/clock/cluster_clock.h"
 #include "order_executor/coordinator/order_clocks.h"
 #include "tests/fakes/order_executor/simulated_disk.h"

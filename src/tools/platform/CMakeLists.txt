@@ -1,24 +1,24 @@
 # Runs the shop's processes on one host: supervisor, embedded PostgreSQL, state folder, port
 # allocation and fault injection.
 bookstore_library(NAME platform LAYER 4
-  HDRS state/address.h fault_injection/proxy_wiring.h certificates.h supervisor/subprocess.h supervisor/background_writer.h supervisor/daemonize.h state/endpoints.h cluster_startup.h os/fd.h state/install_paths.h supervisor/log_collector.h platform.h os/ports.h
-       postgres/stale_locks.h postgres/postgres_versions.h postgres/embedded_postgres.h os/connection_owners.h os/procfs.h service_specs.h supervisor/signals.h
+  HDRS state/address.h certificates.h supervisor/subprocess.h state/endpoints.h cluster_startup.h os/fd.h state/install_paths.h supervisor/log_collector.h platform.h os/ports.h
+       postgres/postgres_versions.h postgres/embedded_postgres.h os/connection_owners.h os/procfs.h service_specs.h supervisor/signals.h
        state/state_dir.h supervisor/status_file.h supervisor/supervisor.h postgres/timeline_watch.h wait_ready.h postgres/temporary_database.h
        postgres/database_checks.h postgres/dump.h postgres/schema.h secrets.h postgres/service_roles.h state/original_folder.h state/executor_folders.h
-       config/config_file.h config/selling_options.h config/settings.h options.h fault_injection/fault_proxy.h fault_injection/fault_injector.h
-       isolation/isolation.h isolation/ownership.h isolation/port_reservation.h isolation/runtime_folder.h isolation/service_users.h
-  SRCS state/address.cc fault_injection/proxy_wiring.cc certificates.cc supervisor/subprocess.cc supervisor/background_writer.cc supervisor/daemonize.cc state/endpoints.cc cluster_startup.cc state/install_paths.cc supervisor/log_collector.cc platform.cc
-       config/config_file.cc config/selling_options.cc config/settings.cc fault_injection/fault_proxy.cc fault_injection/fault_injector.cc os/ports.cc postgres/stale_locks.cc postgres/postgres_versions.cc postgres/embedded_postgres.cc os/connection_owners.cc os/procfs.cc
+       config/config_file.h config/settings.h options.h fault_injection/fault_proxy.h fault_injection/proxy_wiring.h fault_injection/fault_injector.h
+       isolation/isolation.h isolation/ownership.h isolation/runtime_folder.h
+  SRCS state/address.cc certificates.cc supervisor/subprocess.cc state/endpoints.cc cluster_startup.cc state/install_paths.cc supervisor/log_collector.cc platform.cc
+       config/config_file.cc config/settings.cc fault_injection/fault_proxy.cc fault_injection/proxy_wiring.cc fault_injection/fault_injector.cc os/ports.cc postgres/postgres_versions.cc postgres/embedded_postgres.cc os/connection_owners.cc os/procfs.cc
        service_specs.cc supervisor/signals.cc state/state_dir.cc supervisor/status_file.cc supervisor/supervisor.cc postgres/timeline_watch.cc wait_ready.cc postgres/temporary_database.cc
        postgres/database_checks.cc postgres/dump.cc postgres/schema.cc secrets.cc postgres/service_roles.cc state/original_folder.cc state/executor_folders.cc
-       isolation/isolation.cc isolation/ownership.cc isolation/port_reservation.cc isolation/runtime_folder.cc isolation/service_users.cc
+       isolation/isolation.cc isolation/ownership.cc isolation/runtime_folder.cc
   DEPS base catalogue catalogue_tables configuration contracts crypto executor_client failure_policy
        failure_policy_file http json keys postgres rpc shop_core shop_settings telemetry terminal
   EXTERNAL absl threads toml)
 
 bookstore_test(NAME platform_test DEPS keys platform
-  SRCS state/address_test.cc certificates_test.cc secrets_test.cc isolation/isolation_test.cc supervisor/subprocess_test.cc state/endpoints_test.cc supervisor/background_writer_test.cc cluster_startup_test.cc supervisor/log_collector_test.cc os/ports_test.cc
-       config/config_file_test.cc config/selling_options_test.cc fault_injection/fault_injector_test.cc postgres/postgres_versions_test.cc postgres/embedded_postgres_test.cc service_specs_test.cc state/original_folder_test.cc state/state_dir_test.cc supervisor/supervisor_test.cc)
+  SRCS state/address_test.cc certificates_test.cc secrets_test.cc isolation/isolation_test.cc supervisor/subprocess_test.cc state/endpoints_test.cc cluster_startup_test.cc supervisor/log_collector_test.cc os/ports_test.cc
+       config/config_file_test.cc config/settings_test.cc fault_injection/fault_injector_test.cc postgres/postgres_versions_test.cc postgres/embedded_postgres_test.cc service_specs_test.cc state/original_folder_test.cc state/state_dir_test.cc supervisor/supervisor_test.cc)
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(platform_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")
 

@@ -20,7 +20,7 @@
 #include "platform/certificates.h"
 #include "platform/cluster_startup.h"
 #include "platform/config/config_file.h"
-#include "platform/config/selling_options.h"
+#include "platform/config/settings.h"
 #include "platform/fault_injection/proxy_wiring.h"
 #include "platform/isolation/ownership.h"
 #include "platform/os/ports.h"

@@ -31,3 +31,13 @@ size_t count(std::string_view text);
 void append(char32_t code_point, std::string& out);
 
 }  // namespace bookstore::base::utf8
+
+namespace bookstore::base {
+
+// Returns `text` without the UTF-8 byte order mark that some editors put at the start of a file.
+inline std::string_view without_byte_order_mark(std::string_view text) {
+  constexpr std::string_view kMark = "\xEF\xBB\xBF";
+  return text.starts_with(kMark) ? text.substr(kMark.size()) : text;
+}
+
+}  // namespace bookstore::base

@@ -1,12 +1,11 @@
 #include "embedding/kernels/linear.h"
 
-#include <sys/mman.h>
-#include <cstdint>
-#include <utility>
-#include "base/check.h"
-#include <algorithm>
-#include "absl/strings/str_cat.h"
 #include <dlfcn.h>
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
 #include <limits>
 #include <map>
 #include <mutex>
@@ -14,8 +13,11 @@
 #include <oneapi/dnnl/dnnl.hpp>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
-#include <cmath>
+
+#include "absl/strings/str_cat.h"
+#include "base/check.h"
 #include "embedding/kernels/byte_kernels.h"
 
 namespace bookstore::embedding {

@@ -1,12 +1,13 @@
 #pragma once
 
 #include <cstddef>
-#include <string>
-#include <vector>
-#include "embedding/kernels/kernels.h"
 #include <memory>
 #include <span>
+#include <string>
+#include <vector>
+
 #include "absl/status/statusor.h"
+#include "embedding/kernels/kernels.h"
 
 namespace bookstore::embedding {
 
@@ -72,7 +73,7 @@ std::unique_ptr<const Linear> make_panel_linear(const Linear::Shape& shape,
 // whole blocks of kFloatBlockRows rows. The remaining rows, and therefore all short queries, use
 // the kernel in kernels.h, which reads the same weights and is faster for few rows (docs/adr/0014).
 // Blocking also bounds the number of oneDNN primitives: one per block count, created on first use.
-// If that kernel cannot read oneDNN's layout, linear.h handles all rows.
+// If that kernel cannot read oneDNN's layout, make_panel_linear() handles all rows.
 inline constexpr size_t kFloatBlockRows = 64;
 
 // Creates the layer. `weight` is [out × in] and `bias` is [out]; both are copied. The weights are

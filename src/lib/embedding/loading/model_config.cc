@@ -1,14 +1,15 @@
 #include "embedding/loading/model_config.h"
 
+#include <array>
 #include <cstdint>
+#include <filesystem>
+#include <vector>
+
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "embedding/kernels/kernels.h"
-#include "json/json.h"
-#include <array>
-#include <filesystem>
-#include <vector>
 #include "embedding/loading/config_file.h"
+#include "json/json.h"
 
 namespace bookstore::embedding {
 namespace {

@@ -1,9 +1,10 @@
 #pragma once
 
 #include <cstddef>
-#include <string_view>
-#include "absl/status/statusor.h"
 #include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
 
 namespace bookstore::embedding {
 

@@ -1,12 +1,13 @@
 #include "embedding/tokenizer/word_piece.h"
 
 #include <algorithm>
-#include "absl/strings/str_cat.h"
-#include "base/status.h"
-#include "base/text/utf8.h"
 #include <array>
 #include <cstdint>
 #include <string>
+
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "base/text/utf8.h"
 #include "embedding/tokenizer/unicode.h"
 
 namespace bookstore::embedding {

@@ -5,11 +5,12 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
+
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "embedding/tokenizer/tokenizer.h"
-#include <utility>
 
 namespace bookstore::embedding {
 

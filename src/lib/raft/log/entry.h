@@ -2,11 +2,12 @@
 
 #include <atomic>
 #include <cstddef>
-#include <string_view>
-#include <utility>
 #include <cstdint>
 #include <span>
+#include <string_view>
+#include <utility>
 #include <vector>
+
 #include "raft/types.h"
 
 namespace bookstore::raft {

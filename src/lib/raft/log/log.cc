@@ -1,6 +1,7 @@
 #include "raft/log/log.h"
 
 #include <algorithm>
+
 #include "base/check.h"
 
 namespace bookstore::raft {

@@ -3,8 +3,9 @@
 #include <optional>
 #include <span>
 #include <vector>
-#include "raft/message.h"
+
 #include "raft/log/storage.h"
+#include "raft/message.h"
 
 namespace bookstore::raft {
 

@@ -1,11 +1,12 @@
 #include "raft/membership/configuration.h"
 
+#include <charconv>
+
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "base/check.h"
-#include <charconv>
 #include "absl/strings/str_split.h"
 #include "base/bytes.h"
+#include "base/check.h"
 
 namespace bookstore::raft {
 

@@ -1,12 +1,13 @@
 #pragma once
 
-#include <string>
-#include <vector>
-#include "raft/quorum.h"
-#include "raft/types.h"
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
+
+#include "raft/quorum.h"
+#include "raft/types.h"
 
 namespace bookstore::raft {
 

@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "base/status.h"
-#include "fraud_detection/evaluation/promotion.h"
+#include "fraud_detection/evaluation/backtest.h"
 #include "fraud_detection/learning/model_file.h"
 #include "fraud_detection/store/examples.h"
 #include "fraud_detection/store/labels.h"

@@ -3,11 +3,13 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "fraud_detection/evaluation/metrics.h"
 #include "fraud_detection/evaluation/periods.h"
+#include "fraud_detection/learning/example.h"
 #include "fraud_detection/learning/model.h"
 #include "fraud_detection/learning/training.h"
 
@@ -61,5 +63,20 @@ std::optional<RankingQuality> ranking_quality(const Orders& orders, const ScoreF
 // Returns the orders that each rule matches, in the order of `rules.rules`. A lower tier also
 // counts the orders that match a higher one.
 std::vector<OrderCounts> count_rule_hits(const Orders& orders, const RuleSet& rules);
+
+// With fewer frauds, one order can decide the comparison.
+inline constexpr size_t kPromotionFraudsMin = 10;
+
+struct PromotionCheck {
+  bool passed = false;
+  std::string explanation;  // One line for the operator, with the figures.
+};
+
+// Compares `candidate` with the current scorer, which is `active` or, if that is null, `rules`.
+// Uses only the orders after the training periods of both models. The candidate passes if these
+// include kPromotionFraudsMin frauds, its average precision is higher, and the cost of its verdicts
+// (Decisions::cost_euros, at the default costs) is not higher. Pure.
+PromotionCheck check_promotion(std::span<const Example> orders, const Model& candidate,
+                               const RuleSet& rules, const Model* active);
 
 }  // namespace bookstore::fraud_detection

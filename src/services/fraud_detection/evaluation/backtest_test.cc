@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "fraud_detection/evaluation/baselines.h"
-#include "fraud_detection/evaluation/promotion.h"
 
 namespace bookstore::fraud_detection {
 namespace {

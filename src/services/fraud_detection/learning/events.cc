@@ -8,7 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "base/ip_address.h"
 #include "base/status.h"
-#include "fraud_detection/tables/email_domain.h"
+#include "fraud_detection/tables.h"
 #include "money/currency.h"
 
 namespace bookstore::fraud_detection {

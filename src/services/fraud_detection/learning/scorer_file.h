@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "base/text/byte_order_mark.h"
+#include "base/text/utf8.h"
 #include "json/field.h"
 
 // The parts that the parsers of rules files and model files share. Every error is InvalidArgument.

@@ -12,7 +12,6 @@
 #include "order_executor/member/identity.h"
 #include "order_executor/member/join.h"
 #include "order_executor/member/log_comparison.h"
-#include "order_executor/member/peer_filter.h"
 #include "order_executor/replication/replica.h"
 
 namespace bookstore::order_executor {

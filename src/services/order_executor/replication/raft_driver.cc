@@ -1,11 +1,41 @@
 #include "order_executor/replication/raft_driver.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/check.h"
 #include "base/status.h"
+#include "raft/codec.h"
 
 namespace bookstore::order_executor {
+
+void ElectionTimeout::on_write(int ticks) {
+  write_ticks_ = std::min({ticks, std::exchange(last_write_ticks_, ticks), kTicksMax});
+}
+
+int ElectionTimeout::update(const raft::Core& core) {
+  const bool term_ended = std::exchange(term_, core.term()) != core.term();
+  if (term_ended && !term_has_commit_)
+    backoff_factor_ = std::min(2 * backoff_factor_, kBackoffFactorMax);
+  term_has_commit_ = core.log().committed_id().term >= term_;
+  if (term_has_commit_) backoff_factor_ = 1;
+  const raft::NodeId vote = core.hard_state().vote;
+  const bool voted_for_peer =
+      core.role() == raft::Role::kFollower && vote != raft::kNoNode && vote != core.id();
+  const bool leaderless = core.lead() == raft::kNoNode;
+  const bool in_election =
+      leaderless && !term_has_commit_ && (core.role() == raft::Role::kCandidate || voted_for_peer);
+  // A member that has lost, has refused its vote or sends PreVotes has no result to wait for.
+  if (leaderless && !in_election) return configured_ticks_;
+
+  // A voter finishes its current write, and then syncs the two copies of its vote.
+  constexpr int kWritesPerVote = 3;
+  const bool waits_for_writes = in_election || core.transferee() != raft::kNoNode;
+  const int ticks =
+      configured_ticks_ * backoff_factor_ + (waits_for_writes ? kWritesPerVote * write_ticks_ : 0);
+  return std::max(configured_ticks_, std::min(ticks, kTicksMax));
+}
 
 namespace {
 
@@ -421,6 +451,73 @@ std::string RaftDriver::abstention_reason() const {
   }
   return absl::StrCat(reason,
                       "; it neither votes nor campaigns until a leader has repaired its log");
+}
+
+// Chunked snapshot transfer for RaftDriver. The Raft core sees only a complete snapshot message or
+// a failed transfer.
+
+void RaftDriver::send_snapshot(raft::Message message) {
+  const raft::NodeId to = message.to;
+  SnapshotSender sender(message.snapshot->last_included, message.term,
+                        raft::encode(*message.snapshot), config_.chunk_bytes);
+  transfers_.erase(to);
+  send_chunk(to, transfers_.emplace(to, Transfer{std::move(sender)}).first->second);
+}
+
+void RaftDriver::send_chunk(raft::NodeId to, Transfer& transfer) {
+  if (auto chunk = transfer.sender.next()) {
+    transfer.ticks_since_sent = 0;
+    messages_.push_back({to, std::move(*chunk)});
+  }
+}
+
+void RaftDriver::tick_transfers() {
+  const bool is_leader = node_->core().role() == raft::Role::kLeader;
+  for (auto transfer = transfers_.begin(); transfer != transfers_.end();) {
+    const raft::NodeId to = transfer->first;
+    Transfer& state = transfer->second;
+    if (!is_leader || ++state.ticks_since_ack > config_.transfer_timeout_ticks) {
+      transfer = transfers_.erase(transfer);
+      if (is_leader) node_->report_snapshot(to, false);
+      continue;
+    }
+    if (++state.ticks_since_sent >= config_.resend_ticks) {
+      state.sender.send_again();
+      send_chunk(to, state);
+    }
+    ++transfer;
+  }
+}
+
+raft::StepResult RaftDriver::receive_chunk(raft::NodeId from, const SnapshotChunk& chunk) {
+  // Ignore chunks from a deposed leader.
+  if (chunk.term < node_->core().term()) return raft::StepResult::kOk;
+  const auto ack = receiver_->on_chunk(chunk);
+  if (!ack) return raft::StepResult::kMalformed;
+  if (ack->offset == chunk.offset + chunk.bytes.size()) pending_chunks_.push_back(chunk);
+  messages_.emplace_back(PeerMessage{.to = from}).content = *ack;
+  const auto bytes = receiver_->take();
+  if (!bytes) return raft::StepResult::kOk;
+  auto snapshot = raft::decode_snapshot(*bytes);
+  if (!snapshot || snapshot->last_included != chunk.last_entry) return raft::StepResult::kMalformed;
+  return node_->step({.type = raft::MessageType::kSnapshot,
+                      .from = from,
+                      .to = node_->core().id(),
+                      .term = chunk.term,
+                      .snapshot = std::make_shared<raft::Snapshot>(std::move(*snapshot))});
+}
+
+void RaftDriver::receive_ack(raft::NodeId from, const SnapshotChunkAck& ack) {
+  const auto transfer = transfers_.find(from);
+  if (transfer == transfers_.end()) return;
+  transfer->second.ticks_since_ack = 0;
+  transfer->second.sender.on_ack(ack);
+  if (transfer->second.sender.finished()) {
+    transfers_.erase(transfer);
+    node_->report_snapshot(from, true);
+  } else {
+    send_chunk(from, transfer->second);
+  }
 }
 
 }  // namespace bookstore::order_executor

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/status.h"
 #include "crash/crash_point.h"
-#include "order_executor/clock/clock_checkpoint.h"
+#include "order_executor/clock/cluster_clock.h"
 
 namespace bookstore::order_executor {
 namespace {

@@ -240,7 +240,7 @@ class Node {
   void save_snapshot();
   void on_saved(const SnapshotReport& report);
 
-  // node_cluster.cc
+  // Ticks, peer messages and shutdown.
   bool is_single_node() const { return replica().driver().is_single_node(); }
   // A single node needs no ticks once it is the leader. The last member of a shrunken cluster needs
   // them to get elected.
@@ -251,7 +251,7 @@ class Node {
   void refresh_cluster_view();
   void check_catch_up();
 
-  // node_database.cc
+  // Member's requests to the database and to the peers.
   void step_member();
   void call_database(cluster_record::Request request);
   void apply_reading(const DatabaseReading& reading);

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/free_space.h"
+#include "base/file.h"
 #include "base/status.h"
-#include "order_executor/clock/clock_checkpoint.h"
+#include "order_executor/clock/cluster_clock.h"
 #include "order_executor/server/node.h"
 
 namespace bookstore::order_executor {

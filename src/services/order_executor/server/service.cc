@@ -1,10 +1,13 @@
 #include "order_executor/server/service.h"
 
+#include <algorithm>
+
 #include "absl/strings/ascii.h"
 #include "absl/strings/strip.h"
 #include "base/check.h"
 #include "base/status.h"
-#include "order_executor/server/proto_convert.h"
+#include "contracts/methods.h"
+#include "order_executor/state_machine/order_state_machine.h"
 #include "process/version.h"
 #include "rpc/breaker_wire.h"
 #include "rpc/error_detail.h"
@@ -15,6 +18,290 @@ namespace bookstore::order_executor {
 namespace {
 
 namespace wire = contracts::executor;
+
+// Conversions from state machine types to their protobuf equivalents, used by the gRPC handlers. A
+// state that precedes acceptance by the executor, such as kSubmitting, fails a CHECK.
+wire::OrderState wire_state(State state) {
+  switch (state) {
+    case State::kAccepted:
+      return wire::ORDER_STATE_ACCEPTED;
+    case State::kExecuting:
+      return wire::ORDER_STATE_EXECUTING;
+    case State::kCompleted:
+      return wire::ORDER_STATE_COMPLETED;
+    case State::kFailed:
+      return wire::ORDER_STATE_FAILED;
+    case State::kNeedsAttention:
+      return wire::ORDER_STATE_NEEDS_ATTENTION;
+    case State::kCanceled:
+      return wire::ORDER_STATE_CANCELED;
+    default:
+      BOOKSTORE_CHECK(false, "the order state does not occur in the executor's log");
+  }
+}
+
+contracts::common::ShippingClass wire_class(ShippingClass shipping_class) {
+  switch (shipping_class) {
+    case ShippingClass::kExpress:
+      return contracts::common::SHIPPING_CLASS_EXPRESS;
+    case ShippingClass::kStandard:
+      return contracts::common::SHIPPING_CLASS_STANDARD;
+    case ShippingClass::kEconomy:
+      break;
+  }
+  return contracts::common::SHIPPING_CLASS_ECONOMY;
+}
+
+wire::GetOrderReply wire_order(const OrderSummary& summary) {
+  wire::GetOrderReply reply;
+  reply.set_state(wire_state(summary.state));
+  reply.set_reason(summary.reason);
+  reply.set_index(summary.index);
+  reply.set_clock(summary.clock);
+  return reply;
+}
+
+// The gRPC handler that lists the orders in a member's log, for `audit` and `reconcile`.
+
+constexpr int kPageOrdersMax = 2'000;
+constexpr size_t kPageBytesMax = 512 << 10;
+
+wire::LoggedOrder logged_order(const OrderStateMachine& state, const ids::OrderId& id) {
+  const OrderSummary summary = *state.find(id);
+  wire::LoggedOrder logged;
+  logged.set_order_id(id.value);
+  logged.set_state(wire_state(summary.state));
+  logged.set_reason(summary.reason);
+  logged.set_index(summary.index);
+  const Order* const order = state.order(id);
+  if (order == nullptr) return logged;
+  if (order->decision == Decision::kCommit) logged.set_decision(wire::ORDER_DECISION_COMMIT);
+  if (order->decision == Decision::kAbort) logged.set_decision(wire::ORDER_DECISION_ABORT);
+  logged.mutable_amount()->set_currency(order->amount.currency);
+  logged.mutable_amount()->set_minor(order->amount.minor);
+  for (const Line& line : order->lines) {
+    auto& added = *logged.add_lines();
+    added.set_book_id(line.book_id);
+    added.set_quantity(line.quantity);
+  }
+  return logged;
+}
+
+wire::ListOrdersReply page_after(const OrderStateMachine& state, const ids::OrderId& after) {
+  const std::vector<ids::OrderId> ids = state.known_ids();
+  wire::ListOrdersReply page;
+  size_t bytes = 0;
+  for (auto id = std::upper_bound(ids.begin(), ids.end(), after);
+       id != ids.end() && page.orders_size() < kPageOrdersMax && bytes < kPageBytesMax; ++id) {
+    bytes += (*page.add_orders() = logged_order(state, *id)).ByteSizeLong();
+  }
+  return page;
+}
+
+void add_list_orders(rpc::Server& server, Node& node) {
+  server.handle_async(
+      wire::kListOrders,
+      [&node](const std::shared_ptr<rpc::ServerCall>&, const wire::ListOrdersRequest& request,
+              const std::function<void(absl::StatusOr<wire::ListOrdersReply>)>& respond) {
+        node.read_log([respond, after = request.after()](absl::StatusOr<OrderStateMachine> state) {
+          if (!state.ok()) return respond(state.status());
+          respond(page_after(*state, {after}));
+        });
+      });
+}
+
+// The gRPC handlers that retry, abort, cancel and describe orders.
+
+using Outcome = Node::AdminResult::Outcome;
+
+wire::AdminOutcome wire_outcome(Outcome outcome) {
+  switch (outcome) {
+    case Outcome::kDone:
+      return wire::ADMIN_OUTCOME_DONE;
+    case Outcome::kRejected:
+      return wire::ADMIN_OUTCOME_REJECTED;
+    case Outcome::kUnknownOrder:
+      return wire::ADMIN_OUTCOME_UNKNOWN_ORDER;
+    case Outcome::kNotLeader:
+      return wire::ADMIN_OUTCOME_NOT_LEADER;
+  }
+  BOOKSTORE_CHECK(false, "invalid admin outcome");
+}
+
+wire::OrderDecision wire_decision(Decision decision) {
+  switch (decision) {
+    case Decision::kNone:
+      return wire::ORDER_DECISION_NONE;
+    case Decision::kCommit:
+      return wire::ORDER_DECISION_COMMIT;
+    case Decision::kAbort:
+      break;
+  }
+  return wire::ORDER_DECISION_ABORT;
+}
+
+wire::AttentionReason wire_attention_reason(const std::optional<AttentionKind>& attention_kind) {
+  if (!attention_kind) return wire::ATTENTION_REASON_NONE;
+  return *attention_kind == AttentionKind::kCaptureDeclined
+             ? wire::ATTENTION_REASON_CAPTURE_DECLINED
+             : wire::ATTENTION_REASON_PROTOCOL_VIOLATION;
+}
+
+wire::AdminReply write(const Node::AdminResult& result) {
+  wire::AdminReply reply;
+  reply.set_outcome(wire_outcome(result.outcome));
+  reply.set_rejection_code(result.rejection.code);
+  reply.set_rejection(result.rejection.message);
+  if (result.outcome == Outcome::kDone || result.outcome == Outcome::kRejected) {
+    reply.set_state(wire_state(result.summary.state));
+    reply.set_reason(result.summary.reason);
+    reply.set_index(result.summary.index);
+    reply.set_clock(result.summary.clock);
+  }
+  return reply;
+}
+
+wire::DescribeOrderReply write(const OrderDetail& detail) {
+  wire::DescribeOrderReply reply;
+  *reply.mutable_order() = wire_order(detail.summary);
+  reply.set_leader(detail.leader);
+  reply.set_retired(detail.retired);
+  reply.set_retry_rejection(detail.retry_rejection);
+  reply.set_abort_rejection(detail.abort_rejection);
+  reply.set_inventory_paused(detail.inventory_paused);
+  reply.set_payment_paused(detail.payment_paused);
+  reply.set_queue_length(detail.queue_length);
+  if (detail.retired) return reply;
+  reply.set_decision(wire_decision(detail.decision));
+  reply.set_attention_reason(wire_attention_reason(detail.attention_kind));
+  reply.set_shipping_class(wire_class(detail.shipping_class));
+  reply.mutable_amount()->set_currency(detail.amount.currency);
+  reply.mutable_amount()->set_minor(detail.amount.minor);
+  reply.set_since_ms(detail.since_ms);
+  reply.set_accept_before_ms(detail.accept_before_ms);
+  reply.set_queue_position(detail.queue_position);
+  reply.set_queue_key_ms(detail.queue_key_ms);
+  if (detail.progress) {
+    reply.set_waits_for(detail.progress->waits_for);
+    reply.set_in_flight(detail.progress->in_flight);
+    reply.set_tries(detail.progress->tries);
+    reply.set_next_try_in_ms(detail.progress->next_try_in_ms);
+  }
+  return reply;
+}
+
+void add_admin(rpc::Server& server, Node& node) {
+  using Respond = std::function<void(absl::StatusOr<wire::AdminReply>)>;
+  const auto responder = [](Respond respond) -> Node::AdminDone {
+    return [respond = std::move(respond)](absl::StatusOr<Node::AdminResult> result) {
+      if (!result.ok()) return respond(result.status());
+      respond(write(*result));
+    };
+  };
+  server.handle_async(wire::kRetryOrder,
+                      [&node, responder](std::shared_ptr<rpc::ServerCall>,
+                                         wire::AdminRequest request, Respond respond) {
+                        node.retry({request.order_id()}, responder(std::move(respond)));
+                      });
+  server.handle_async(wire::kAbortOrder,
+                      [&node, responder](std::shared_ptr<rpc::ServerCall>,
+                                         wire::AdminRequest request, Respond respond) {
+                        node.abort({request.order_id()}, responder(std::move(respond)));
+                      });
+  server.handle_async(wire::kCancelOrder,
+                      [&node, responder](std::shared_ptr<rpc::ServerCall>,
+                                         wire::AdminRequest request, Respond respond) {
+                        node.cancel({request.order_id()}, responder(std::move(respond)));
+                      });
+  server.handle_async(
+      wire::kDescribeOrder,
+      [&node](std::shared_ptr<rpc::ServerCall>, wire::GetOrderRequest request,
+              std::function<void(absl::StatusOr<wire::DescribeOrderReply>)> respond) {
+        node.describe({request.order_id()}, [respond](auto detail) {
+          if (!detail.ok()) return respond(detail.status());
+          respond(*detail ? write(**detail) : wire::DescribeOrderReply());
+        });
+      });
+}
+
+// The gRPC handlers for membership changes, leader transfer and queue settings.
+
+wire::ChangeClusterReply write_change(const Node& node, const Node::AdminResult& result) {
+  using AdminOutcome = Node::AdminResult::Outcome;
+  wire::ChangeClusterReply reply;
+  const auto cluster = node.status().cluster;
+  if (cluster != nullptr) reply.set_leader_hint(cluster->leader_address);
+  reply.set_rejection_code(result.rejection.code);
+  reply.set_rejection(result.rejection.message);
+  reply.set_outcome(result.outcome == AdminOutcome::kDone       ? wire::ADMIN_OUTCOME_DONE
+                    : result.outcome == AdminOutcome::kRejected ? wire::ADMIN_OUTCOME_REJECTED
+                                                                : wire::ADMIN_OUTCOME_NOT_LEADER);
+  return reply;
+}
+
+std::optional<ClusterChange> read_change(wire::ClusterChange change) {
+  switch (change) {
+    case wire::CLUSTER_CHANGE_ADD:
+      return ClusterChange::kAdd;
+    case wire::CLUSTER_CHANGE_REMOVE:
+      return ClusterChange::kRemove;
+    case wire::CLUSTER_CHANGE_TRANSFER_LEADERSHIP:
+      return ClusterChange::kTransferLeadership;
+    default:
+      return std::nullopt;
+  }
+}
+
+void add_cluster(rpc::Server& server, Node& node) {
+  server.handle_async(
+      wire::kChangeCluster,
+      [&node](const std::shared_ptr<rpc::ServerCall>&, wire::ChangeClusterRequest request,
+              const std::function<void(absl::StatusOr<wire::ChangeClusterReply>)>& respond) {
+        const auto change = read_change(request.change());
+        const bool needs_address = change == ClusterChange::kAdd;
+        if (!change || (needs_address && request.address().find(':') == std::string::npos)) {
+          return respond(absl::InvalidArgumentError(
+              "the change must add a member (with HOST:PORT), remove one, or transfer leadership"));
+        }
+        node.change_cluster(*change, request.id(), request.address(),
+                            [&node, respond](absl::StatusOr<Node::AdminResult> result) {
+                              if (!result.ok()) return respond(result.status());
+                              respond(write_change(node, *result));
+                            });
+      });
+  server.handle_async(
+      wire::kConfigure,
+      [&node](const std::shared_ptr<rpc::ServerCall>&, wire::ConfigureRequest request,
+              const std::function<void(absl::StatusOr<wire::ConfigureReply>)>& respond) {
+        const auto edit = [request](Configure& settings) {
+          if (request.has_queue_capacity()) settings.queue_capacity = request.queue_capacity();
+          if (request.has_executing_capacity()) {
+            settings.executing_capacity = request.executing_capacity();
+          }
+        };
+        Configure wanted;
+        edit(wanted);
+        if (wanted.queue_capacity < 1 || wanted.queue_capacity > 1'000'000 ||
+            wanted.executing_capacity < 1 || wanted.executing_capacity > 1'024) {
+          return respond(absl::InvalidArgumentError(
+              "the queue capacity must be 1 to 1,000,000 and the executing capacity 1 to 1,024"));
+        }
+        node.configure(edit, [&node, respond](absl::StatusOr<std::optional<Configure>> now) {
+          if (!now.ok()) return respond(now.status());
+          wire::ConfigureReply reply;
+          const auto cluster = node.status().cluster;
+          if (cluster != nullptr) reply.set_leader_hint(cluster->leader_address);
+          reply.set_outcome(*now ? wire::ADMIN_OUTCOME_DONE : wire::ADMIN_OUTCOME_NOT_LEADER);
+          if (*now) {
+            reply.set_queue_capacity((*now)->queue_capacity);
+            reply.set_executing_capacity((*now)->executing_capacity);
+          }
+          respond(reply);
+        });
+      });
+}
+
+// The gRPC handlers that submit and read orders and report the status.
 
 constexpr int kLinesMax = 100;
 constexpr uint32_t kQuantityMax = 99;

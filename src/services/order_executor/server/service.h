@@ -14,12 +14,6 @@ namespace bookstore::order_executor {
 // RPC reports) must outlive the server's last call.
 void add_service(rpc::Server& server, Node& node, const RpcParticipants& participants);
 
-// Registers RetryOrder, AbortOrder, CancelOrder and DescribeOrder. Called by add_service().
-void add_admin(rpc::Server& server, Node& node);
-// Registers ChangeCluster and Configure. Called by add_service().
-void add_cluster(rpc::Server& server, Node& node);
-void add_list_orders(rpc::Server& server, Node& node);
-
 // Validates a request and converts it to a Submit command. Returns InvalidArgument, without quoting
 // any value, if a field is malformed or out of range: 1 to 100 lines, quantities of 1 to 99, a
 // positive amount, and a card token of 1 to 64 bytes. `call_clock` is the call's vector clock,

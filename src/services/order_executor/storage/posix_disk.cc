@@ -11,7 +11,7 @@
 #include <fstream>
 
 #include "absl/strings/str_cat.h"
-#include "base/free_space.h"
+#include "base/file.h"
 #include "base/status.h"
 
 namespace bookstore::order_executor {

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "order_executor/storage/hard_state_store.h"
-#include "order_executor/storage/partial_snapshot.h"
 #include "order_executor/storage/snapshot_store.h"
 #include "order_executor/storage/wal.h"
 #include "raft/log/memory_storage.h"

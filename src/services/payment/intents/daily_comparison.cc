@@ -1,13 +1,77 @@
 #include "payment/intents/daily_comparison.h"
 
+#include <span>
+
+#include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "payment/refunds/refund_comparison.h"
+#include "payment/refunds/refund_ledger.h"
+#include "payment/resolution/correction.h"
 #include "postgres/decode.h"
+#include "postgres/pool.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
 namespace {
+
+// The part of the daily comparison that makes up for lost webhooks.
+// Each function calls orders.request_refund_sync for some orders, so that the orchestrator repeats
+// SyncRefunds. They block on the database and return its errors.
+
+// The orders are sorted, so that two replicas lock their rows of orders.refund_sync in one order.
+constexpr postgres::Statement kSyncDifferingRefunds{
+    "SELECT orders.request_refund_sync(order_id) FROM (SELECT DISTINCT order_id "
+    "FROM unnest($1::text[], $2::text[], $3::text[]) AS listed (order_id, id, outcome) "
+    "WHERE NOT coalesce("
+    "  (SELECT bool_and(a.status = CASE outcome WHEN 'open' THEN 'pending'"
+    "     WHEN 'approved' THEN 'succeeded' ELSE 'failed' END) FROM payment.refund_attempt a"
+    "   WHERE a.order_id = listed.order_id COLLATE \"C\" AND a.provider_refund_id = id"
+    "     AND NOT a.replaced),"
+    "  (outcome <> 'declined') = EXISTS (SELECT FROM orders.published_unmatched_refunds u"
+    "   WHERE u.order_id = listed.order_id AND u.provider_refund_id = id)) "
+    "ORDER BY order_id) differing"};
+constexpr postgres::Statement kSyncDifferingDisputes{
+    "SELECT orders.request_refund_sync(order_id) FROM (SELECT DISTINCT order_id "
+    "FROM unnest($1::text[], $2::text[], $3::text[]) AS listed (order_id, id, status) "
+    "WHERE NOT EXISTS (SELECT FROM orders.published_disputes d"
+    "  WHERE (d.order_id, d.dispute_id, d.status) = (listed.order_id, id, listed.status)) "
+    "ORDER BY order_id) differing"};
+constexpr postgres::Statement kSyncUnknownAttempts{
+    "SELECT orders.request_refund_sync(order_id COLLATE \"default\") FROM (SELECT order_id "
+    "FROM payment.refund_attempt WHERE status = 'unknown' AND NOT replaced "
+    "ORDER BY order_id DESC LIMIT 1000) attempts"};
+
+// For the orders with a refund among `operations` that the database lacks or has in another status.
+absl::Status sync_differing_refunds(postgres::Pool& pool,
+                                    std::span<const ProviderOperation> operations,
+                                    base::Deadline deadline) {
+  std::vector<std::string> order_ids, refund_ids, outcomes;
+  for (const ProviderOperation& operation : operations) {
+    if (operation.kind != kRefundKind || is_correction(operation.attempt_id)) continue;
+    order_ids.push_back(operation.key.substr(0, operation.key.find(':')));
+    refund_ids.push_back(operation.key.substr(operation.key.rfind(':') + 1));
+    outcomes.push_back(operation.outcome);
+  }
+  if (order_ids.empty()) return absl::OkStatus();
+  return pool.query(kSyncDifferingRefunds, {order_ids, refund_ids, outcomes}, deadline).status();
+}
+
+// The same for disputes.
+absl::Status sync_differing_disputes(postgres::Pool& pool, const DisputePage& page,
+                                     base::Deadline deadline) {
+  std::vector<std::string_view> order_ids, dispute_ids, statuses;
+  for (const auto& [order_id, dispute] : page.disputes) {
+    order_ids.push_back(order_id);
+    dispute_ids.push_back(dispute.id);
+    statuses.push_back(name_of(dispute.status));
+  }
+  return pool.query(kSyncDifferingDisputes, {order_ids, dispute_ids, statuses}, deadline).status();
+}
+
+// For the orders of the 1,000 newest `unknown` attempts (docs/protocol.md B2).
+absl::Status sync_unknown_attempts(postgres::Pool& pool, base::Deadline deadline) {
+  return pool.query(kSyncUnknownAttempts, {}, deadline).status();
+}
 
 constexpr base::DurationMs kComparisonIntervalMs = 24 * 3'600'000;
 constexpr base::DurationMs kComparisonRetryMs = 3'600'000;  // Also while differences exist.

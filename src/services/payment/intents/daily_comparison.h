@@ -18,7 +18,7 @@ namespace bookstore::payment {
 // DailyComparison lists the provider's recent payments once a day and reports money that the
 // provider has captured or holds against the payment rows, such as a capture in its dashboard
 // (docs/protocol.md A10). `audit` lists those differences. For a refund or a dispute that differs,
-// it requests a refund sync instead (refunds/refund_comparison.h). Thread-safe.
+// it requests a refund sync instead. Thread-safe.
 class DailyComparison {
  public:
   // Runs on its own thread, first after `initial_delay_ms`. The references must outlive it.

@@ -6,8 +6,8 @@ bookstore_library(NAME stripe_core LAYER 4
   EXTERNAL absl)
 
 bookstore_library(NAME stripe LAYER 5
-  HDRS client.h stripe_config.h stripe_options.h stripe_provider.h transport.h
-  SRCS client.cc stripe_options.cc stripe_provider.cc transport.cc
+  HDRS client.h stripe_config.h stripe_options.h stripe_provider.h
+  SRCS client.cc stripe_options.cc stripe_provider.cc
   DEPS base crypto http keys payment_core process_core shop_core stripe_core telemetry
   EXTERNAL absl threads)
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "suggestions/book.h"
-#include "suggestions/ranking/candidate.h"
+#include "suggestions/ranking/features.h"
 #include "suggestions/ranking/reason.h"
 #include "suggestions/ranking/weights.h"
 

@@ -6,7 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "base/text/byte_order_mark.h"
+#include "base/text/utf8.h"
 #include "json/json.h"
 
 namespace bookstore::suggestions {

@@ -9,12 +9,31 @@
 #include <string_view>
 #include <vector>
 
-#include "suggestions/ranking/candidate.h"
 #include "suggestions/ranking/co_purchase.h"
+#include "suggestions/ranking/features.h"
 #include "suggestions/training/history.h"
-#include "suggestions/training/nearest_books.h"
 
 namespace bookstore::suggestions {
+
+// Exact nearest-neighbour search over the embeddings of a History, which must outlive it. Caches
+// the neighbours of each book. Not thread-safe.
+class NearestBooks {
+ public:
+  explicit NearestBooks(const History& history)
+      : vectors_(history.vectors), sorted_(history.vectors.size()) {}
+
+  bool has_embedding(Item item) const { return !vectors_[item].empty(); }
+  // Returns the cosine similarity. Both books must have an embedding.
+  double similarity(Item a, Item b) const;
+  // Returns up to `limit` of the books in `allowed`, nearest first. `item` must have an embedding.
+  std::vector<Item> nearest(Item item, size_t limit, const std::vector<bool>& allowed);
+
+ private:
+  std::vector<Item> scan(Item item, size_t count) const;
+
+  const std::vector<std::vector<float>>& vectors_;
+  std::vector<std::vector<Item>> sorted_;  // The nearest books found so far, allowed or not.
+};
 
 // The shop at one point of a History: the statistics of all earlier orders, and a slice of later
 // orders to predict. retrieve() returns what Recommender would have read from PostgreSQL, which

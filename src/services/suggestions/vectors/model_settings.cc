@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "base/text/byte_order_mark.h"
+#include "base/text/utf8.h"
 #include "embedding/loading/config_file.h"
 #include "embedding/loading/manifest.h"
 

@@ -1,8 +1,74 @@
 #include "suggestions/vectors/models.h"
 
 #include "base/status.h"
+#include "telemetry/log.h"
 
 namespace bookstore::suggestions {
+namespace {
+
+constexpr base::DurationMs kCheckTimeoutMs = 30'000;
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<ServedModel>> ServedModel::load(const embedding::ModelChoice& choice,
+                                                               postgres::Pool& pool,
+                                                               const std::string& conninfo) {
+  auto model = embedding::load_chosen(choice);
+  if (!model.ok()) return model.status();
+  if (model->dimension() != Store::kDimension) {
+    return absl::FailedPreconditionError(choice.folder.string() +
+                                         ": the model's embedding dimension must be 384");
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto settings,
+                             read_model_settings(choice.folder, model->revision()));
+  telemetry::log(telemetry::Level::kInfo, "model_loaded",
+                 {{"revision", model->revision()}, {"implementation", model->implementation()}});
+  return std::unique_ptr<ServedModel>(new ServedModel(*std::move(model), settings, pool, conninfo));
+}
+
+QueryModel ServedModel::for_queries(std::function<bool()> complete) const {
+  return {[this](const std::string& text) { return encode_query(text); }, &vectors_,
+          std::move(complete), settings_.thresholds};
+}
+
+std::vector<float> ServedModel::encode_query(const std::string& query) const {
+  return subtract_component(model_.encode(query), empty_text_vector_, settings_.empty_text_weight);
+}
+
+absl::Status ServedModel::build_index_and_check(const Store::IndexStatus& status) {
+  model_.release_pages();
+  if (status.covered >= VectorIndex::kVectorsMin) {
+    // Uses no parallel workers, so that the build does not slow down searches.
+    BOOKSTORE_RETURN_IF_ERROR(index_.build(status.covered, /*workers=*/0));
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool usable, index_.usable());
+  vectors_.set_indexed(usable);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      std::string check_error,
+      integrity_check_.run(status, base::Deadline::after(pool_.clock(), kCheckTimeoutMs)));
+  const bool error_changed = [&] {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(check_error_, check_error) != check_error;
+  }();
+  if (!error_changed) return absl::OkStatus();
+  telemetry::log(check_error.empty() ? telemetry::Level::kInfo : telemetry::Level::kError,
+                 "vector_check_changed", {{"error", check_error}, {"revision", revision()}});
+  return absl::OkStatus();
+}
+
+std::string ServedModel::check_error() const {
+  const std::lock_guard lock(mutex_);
+  return check_error_;
+}
+
+void ServedModel::refresh_coverage(base::Deadline deadline) {
+  const auto used = store_.use_model(deadline);
+  const auto status = store_.index_status(deadline);
+  covers_all_books_ = used.ok() && status.ok() && status->covered >= status->book_count;
+  const auto usable = index_.usable();
+  vectors_.set_indexed(usable.ok() && *usable);
+}
+
 namespace {
 
 constexpr base::DurationMs kCountTimeoutMs = 10'000;

@@ -10,7 +10,6 @@
 #include "base/check.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "base/text/byte_order_mark.h"
 #include "base/text/utf8.h"
 #include "documents/example.h"
 #include "json/json.h"

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "base/check.h"
-#include "base/free_space.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "postgres/decode.h"
 

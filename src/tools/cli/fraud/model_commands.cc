@@ -9,7 +9,7 @@
 #include "cli/fraud/fraud_command.h"
 #include "cli/fraud/past_orders.h"
 #include "cli/operators/record_command.h"
-#include "fraud_detection/evaluation/promotion.h"
+#include "fraud_detection/evaluation/backtest.h"
 #include "fraud_detection/learning/model_file.h"
 #include "json/json.h"
 #include "terminal/local_time.h"

@@ -12,7 +12,7 @@
 #include "cli/demo/fault_server.h"
 #include "platform/config/config_file.h"
 #include "platform/os/procfs.h"
-#include "platform/supervisor/daemonize.h"
+#include "platform/supervisor/subprocess.h"
 
 namespace bookstore::cli {
 namespace {

@@ -1,11 +1,23 @@
 #include "platform/isolation/isolation.h"
 
 #include <fcntl.h>
+#include <grp.h>
 #include <linux/capability.h>
+#include <netdb.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 
 #include <algorithm>
+#include <functional>
+#include <string>
+#include <thread>
 
+#include "absl/cleanup/cleanup.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/file.h"
@@ -14,12 +26,105 @@
 #include "configuration/option_table.h"
 #include "http/address.h"
 #include "platform/isolation/ownership.h"
-#include "platform/isolation/port_reservation.h"
-#include "platform/isolation/service_users.h"
+#include "platform/supervisor/subprocess.h"
 #include "postgres/connect.h"
 #include "postgres/connection.h"
 
 namespace bookstore::platform {
+namespace {
+
+// The system users of the services. These functions require root and are not thread-safe.
+
+constexpr char kServiceGroup[] = "bookstore-services";
+
+// Runs `command` unless `exists` returns true. The exit code is ignored, because another platform
+// may create the same account concurrently.
+absl::Status ensure_account(std::vector<std::string> command, const std::function<bool()>& exists) {
+  if (exists()) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(SubprocessResult finished, run_subprocess({.argv = command}));
+  if (exists()) return absl::OkStatus();
+  absl::StripAsciiWhitespace(&finished.output);
+  return absl::UnavailableError("cannot create " + command.back() + ": " + finished.output);
+}
+
+// Returns the group that may connect to the platform's sockets, and creates it if it is missing.
+absl::StatusOr<gid_t> ensure_service_group() {
+  const group* entry = nullptr;
+  BOOKSTORE_RETURN_IF_ERROR(ensure_account({"/usr/sbin/groupadd", "--system", kServiceGroup}, [&] {
+    entry = getgrnam(kServiceGroup);
+    return entry != nullptr;
+  }));
+  return entry->gr_gid;
+}
+
+// Returns the user `bookstore-ROLE`, and creates it and its own group if they are missing. Its only
+// supplementary group is `service_group`, whatever /etc/group lists.
+absl::StatusOr<User> ensure_service_user(const std::string& role, gid_t service_group) {
+  const std::string name = "bookstore-" + role;
+  BOOKSTORE_RETURN_IF_ERROR(
+      ensure_account({"/usr/sbin/useradd", "--system", "--user-group", "--no-create-home",
+                      "--home-dir", "/nonexistent", "--shell", "/usr/sbin/nologin", name},
+                     [&] { return find_user(name).ok(); }));
+  BOOKSTORE_ASSIGN_OR_RETURN(User user, find_user(name));
+  user.groups = {service_group};
+  return user;
+}
+
+// Calls `check` on a temporary thread that has the identity of `user`, and returns its result.
+// Returns PermissionDenied if this process cannot assume that identity.
+absl::Status check_as(const User& user, const std::function<absl::Status()>& check) {
+  const int dumpable = prctl(PR_GET_DUMPABLE);
+  absl::Status result = absl::PermissionDeniedError("cannot switch to this user");
+  std::thread([&] {
+    // Unlike their libc wrappers, these system calls change only the calling thread. The saved user
+    // ID stays 0, and the real one is kept so that the user cannot signal this process.
+    if (syscall(SYS_setgroups, user.groups.size(), user.groups.data()) == 0 &&
+        syscall(SYS_setresgid, -1, user.gid, -1) == 0 &&
+        syscall(SYS_setresuid, -1, user.uid, -1) == 0)
+      result = check();
+  }).join();
+  prctl(PR_SET_DUMPABLE, dumpable);  // The kernel resets it when any thread changes its user.
+  return result;
+}
+
+// Returns false with errno set on failure.
+bool bind_without_listening(const Fd& socket, const addrinfo& address, uid_t user) {
+  const auto set = [&](int option, int value) {
+    return setsockopt(socket.get(), SOL_SOCKET, option, &value, sizeof value) == 0;
+  };
+  // SO_REUSEADDR is needed while connections of an earlier server remain, but would let any user
+  // bind the port. The kernel caches it for the port until a socket listens.
+  return socket.open() &&
+         (user == geteuid() || fchown(socket.get(), user, static_cast<gid_t>(-1)) == 0) &&
+         set(SO_REUSEPORT, 1) && set(SO_REUSEADDR, 1) &&
+         bind(socket.get(), address.ai_addr, address.ai_addrlen) == 0 &&
+         listen(socket.get(), 0) == 0 && set(SO_REUSEADDR, 0) &&
+         shutdown(socket.get(), SHUT_RDWR) == 0;
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<Fd>> reserve_address(const std::string& address, uid_t user) {
+  const auto parsed = http::parse_address(address);
+  const addrinfo hints{.ai_socktype = SOCK_STREAM};
+  addrinfo* found = nullptr;
+  // Without a host, getaddrinfo() returns both loopback addresses.
+  if (!parsed || getaddrinfo(parsed->host == "localhost" ? nullptr : parsed->host.c_str(),
+                             std::to_string(parsed->port).c_str(), &hints, &found) != 0)
+    return absl::InvalidArgumentError("cannot resolve " + address);
+  const absl::Cleanup free_found = [found] { freeaddrinfo(found); };
+  std::vector<Fd> sockets;
+  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
+    Fd bound(socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    if (bind_without_listening(bound, *each, user))
+      sockets.push_back(std::move(bound));
+    else if (errno != EAFNOSUPPORT && errno != EADDRNOTAVAIL)
+      return base::file_error("cannot listen on", address);
+  }
+  if (sockets.empty()) return absl::InvalidArgumentError(address + " is not a local address");
+  return sockets;
+}
+
 namespace {
 
 namespace fs = std::filesystem;

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -10,6 +12,12 @@
 #include "platform/service_specs.h"
 
 namespace bookstore::platform {
+
+// Reserves the TCP address HOST:PORT for `user` while the returned sockets are open. Only that user
+// can bind it, by setting SO_REUSEPORT (socket(7)). The sockets do not listen, so connections are
+// refused while no server does. `localhost` means both loopback addresses, as for http::Server.
+// Returns an error if the address cannot be bound.
+absl::StatusOr<std::vector<Fd>> reserve_address(const std::string& address, uid_t user);
 
 // Restricts the privileges of the services that `up` starts (docs/adr/0064). It holds descriptors
 // for them, so it must outlive the supervisor. Not thread-safe.

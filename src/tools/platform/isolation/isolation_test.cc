@@ -1,4 +1,6 @@
 // tests/system/security/test_isolation.py checks a whole platform.
+#include "platform/isolation/isolation.h"
+
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +11,6 @@
 
 #include "base/status.h"
 #include "platform/isolation/ownership.h"
-#include "platform/isolation/port_reservation.h"
 #include "platform/isolation/runtime_folder.h"
 #include "platform/os/ports.h"
 #include "platform/supervisor/subprocess.h"

@@ -1,18 +1,45 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/deadline.h"
-#include "platform/postgres/stale_locks.h"
 #include "platform/state/state_dir.h"
 #include "platform/supervisor/supervisor.h"
 
 namespace bookstore::platform {
+
+// Finds the processes of a previous PostgreSQL server on a data folder and removes its stale lock
+// files; used by EmbeddedPostgres before each start. After a power failure or container restart,
+// the process ID in a lock file may belong to an unrelated process, and PostgreSQL would refuse to
+// start. Processes are therefore identified by name and working directory, never by ID alone.
+class StaleLocks {
+ public:
+  // `data` is the data folder and `socket` is the folder of the Unix socket.
+  StaleLocks(std::filesystem::path data, std::filesystem::path socket);
+
+  // Returns the server that is running on the data folder, if any. Its files must not be touched.
+  std::optional<pid_t> server() const;
+  // Returns the server's child processes, which can outlive it.
+  std::vector<pid_t> sessions() const;
+  // Removes the lock files and the socket. Call it only if there is no server and no session.
+  void remove_locks() const;
+
+ private:
+  bool is_server(pid_t pid) const;
+  std::optional<pid_t> listener() const;
+
+  std::filesystem::path data_;
+  std::filesystem::path socket_;
+};
 
 // Time limit of the server's start and of its shutdown. Crash recovery and shutdown both end with a
 // checkpoint, which syncs each changed file separately and takes minutes on a slow disk.

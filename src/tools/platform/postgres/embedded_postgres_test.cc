@@ -11,7 +11,6 @@
 
 #include "base/file.h"
 #include "base/status.h"
-#include "platform/postgres/stale_locks.h"
 #include "platform/supervisor/signals.h"
 #include "platform/wait_ready.h"
 #include "postgres/connection.h"

@@ -1,4 +1,4 @@
-#include "platform/config/selling_options.h"
+#include "platform/config/settings.h"
 
 #include <gmock/gmock.h>
 #include <sys/stat.h>

@@ -212,6 +212,13 @@ void Contract::check(const json::Value& given, const json::Value& value, const s
       }
     } else if (keyword == "allOf") {
       for (const auto& part : rule.as_array()) check(part, value, where, violations);
+    } else if (keyword == "oneOf") {
+      const auto accepts = [&](const json::Value& alternative) {
+        Violations found;
+        check(alternative, value, where, found);
+        return found.empty();
+      };
+      if (std::ranges::count_if(rule.as_array(), accepts) != 1) report(keyword);
     } else if (keyword == "properties" || keyword == "required" ||
                keyword == "additionalProperties") {
       continue;  // Handled by check_object() below.
@@ -240,6 +247,51 @@ void Contract::check_object(const json::Object& schema, const json::Object& obje
         properties != nullptr ? properties->as_object().if_contains(name) : nullptr;
     if (rule == nullptr) rule = others;
     if (rule != nullptr) check(*rule, value, place, violations);
+  }
+}
+
+std::vector<std::string> Contract::untyped_places() const {
+  std::vector<std::string> places;
+  for (const auto& [path, operations] : document_.at("paths").as_object()) {
+    for (const auto& [method, operation] : operations.as_object()) {
+      for (const auto& [status, response] : operation.at("responses").as_object()) {
+        const json::Value* content = resolve(response).as_object().if_contains("content");
+        if (content == nullptr) continue;
+        const std::string where =
+            std::string(method) + " " + std::string(path) + " " + std::string(status) + " ";
+        for (const auto& [type, body] : content->as_object()) {
+          if (type.ends_with("json")) find_untyped(body.at("schema"), where, places);
+        }
+      }
+    }
+  }
+  return places;
+}
+
+void Contract::find_untyped(const json::Value& given, const std::string& where,
+                            std::vector<std::string>& places) const {
+  const json::Value& spec = resolve(given);
+  if (spec.is_bool()) {
+    if (spec.get_bool()) places.push_back(where);
+    return;
+  }
+  const json::Object& schema = spec.as_object();
+  if (schema.contains("enum") || schema.contains("const")) return;
+  if (const json::Value* alternatives = schema.if_contains("oneOf")) {
+    for (const auto& one : alternatives->as_array()) find_untyped(one, where, places);
+    return;
+  }
+  const json::Value* type = schema.if_contains("type");
+  if (type == nullptr) return places.push_back(where);
+  for (const json::Value& name : type->is_array() ? type->get_array() : json::Array(1, *type)) {
+    if (name != "array" && name != "object") continue;
+    // In JSON Schema, an absent keyword allows everything, like the schema `true`.
+    const json::Value* rest = schema.if_contains(name == "array" ? "items" : "additionalProperties");
+    find_untyped(rest != nullptr ? *rest : json::Value(true), where + "/*", places);
+  }
+  if (const json::Value* properties = schema.if_contains("properties")) {
+    for (const auto& [name, property] : properties->as_object())
+      find_untyped(property, where + "/" + std::string(name), places);
   }
 }
 

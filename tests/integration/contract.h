@@ -23,9 +23,18 @@ class Contract {
   std::vector<std::string> validate(std::string_view method, std::string_view target,
                                     const http::Response& response) const;
 
+  // Returns the places in the document's JSON responses that allow a value of unknown type, or an
+  // object with unknown fields, as "METHOD PATH STATUS POINTER". Schemas must not be recursive.
+  std::vector<std::string> untyped_places() const;
+
+  const json::Value& document() const { return document_; }
+  // Follows `$ref`, if `value` has one.
+  const json::Value& resolve(const json::Value& value) const;
+
  private:
   const json::Object* find_operation(std::string_view method, std::string_view path) const;
-  const json::Value& resolve(const json::Value& value) const;
+  void find_untyped(const json::Value& schema, const std::string& where,
+                    std::vector<std::string>& places) const;
   void check_headers(const json::Object& spec, const http::Response& response,
                      std::vector<std::string>& violations) const;
   void check_body(const json::Object& spec, const http::Response& response,

@@ -25,6 +25,7 @@ const Contract& contract() {
       "type": "object", "required": ["id"], "additionalProperties": false,
       "properties": {"id": {"type": "string", "minLength": 1, "maxLength": 3}, "kind": {"enum": ["a", "b"]},
         "count": {"type": ["integer", "null"], "minimum": 0, "maximum": 9},
+        "size": {"oneOf": [{"type": "integer"}, {"type": "number"}, {"type": "array"}]}, "any": {},
         "tags": {"type": "array", "maxItems": 2, "items": {"type": "string"}}}}}}})",
                                                                {.max_depth = 40}));
   return instance;
@@ -37,7 +38,7 @@ std::vector<std::string> violations(const std::string& body, http::Headers heade
 }
 
 TEST(Contract, AcceptsConformingResponses) {
-  EXPECT_THAT(violations(R"({"id":"é1","kind":"a","count":null,"tags":["x"]})",
+  EXPECT_THAT(violations(R"({"id":"é1","kind":"a","count":null,"size":1.5,"tags":["x"]})",
                          {{"ETag", "\"7\""}, {"Age", "1"}}),
               IsEmpty());
   EXPECT_THAT(violations(R"({"code":"gone"})", {}, 404), IsEmpty());
@@ -51,7 +52,7 @@ TEST(Contract, ReportsEachViolation) {
        {R"({})", R"([])", R"({"id":1})", R"({"id":""})", R"({"id":"four"})",
         R"({"id":"1","more":1})", R"({"id":"1","kind":"c"})", R"({"id":"1","count":-1})",
         R"({"id":"1","count":10})", R"({"id":"1","count":1.5})", R"({"id":"1","count":"1"})",
-        R"({"id":"1","tags":[1]})", R"({"id":"1","tags":["a","b","c"]})", "no JSON", ""}) {
+        R"({"id":"1","tags":[1]})", R"({"id":"1","tags":["a","b","c"]})", R"({"id":"1","size":1})", R"({"id":"1","size":"x"})", "no JSON", ""}) {
     EXPECT_EQ(violations(body).size(), 1u) << body;
   }
   EXPECT_THAT(violations(R"({"id":"1"})", {{"ETag", "7"}}), ElementsAre(HasSubstr("ETag")));
@@ -62,6 +63,12 @@ TEST(Contract, ReportsEachViolation) {
   EXPECT_THAT(violations("{}", {}, 304), ElementsAre(HasSubstr("a body is not documented")));
   EXPECT_THAT(contract().validate("POST", "/things/1", {200, {}, ""}),
               ElementsAre(HasSubstr("operation")));
+}
+
+TEST(Contract, FindsUntypedValuesArraysAndObjects) {
+  EXPECT_THAT(contract().untyped_places(),
+              ElementsAre("get /things/{id} 200 /size/*", "get /things/{id} 200 /any",
+                          "get /things/{id} 404 /*"));
 }
 
 }  // namespace

@@ -286,7 +286,8 @@ void Contract::find_untyped(const json::Value& given, const std::string& where,
   for (const json::Value& name : type->is_array() ? type->get_array() : json::Array(1, *type)) {
     if (name != "array" && name != "object") continue;
     // In JSON Schema, an absent keyword allows everything, like the schema `true`.
-    const json::Value* rest = schema.if_contains(name == "array" ? "items" : "additionalProperties");
+    const json::Value* rest =
+        schema.if_contains(name == "array" ? "items" : "additionalProperties");
     find_untyped(rest != nullptr ? *rest : json::Value(true), where + "/*", places);
   }
   if (const json::Value* properties = schema.if_contains("properties")) {

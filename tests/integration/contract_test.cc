@@ -52,7 +52,8 @@ TEST(Contract, ReportsEachViolation) {
        {R"({})", R"([])", R"({"id":1})", R"({"id":""})", R"({"id":"four"})",
         R"({"id":"1","more":1})", R"({"id":"1","kind":"c"})", R"({"id":"1","count":-1})",
         R"({"id":"1","count":10})", R"({"id":"1","count":1.5})", R"({"id":"1","count":"1"})",
-        R"({"id":"1","tags":[1]})", R"({"id":"1","tags":["a","b","c"]})", R"({"id":"1","size":1})", R"({"id":"1","size":"x"})", "no JSON", ""}) {
+        R"({"id":"1","tags":[1]})", R"({"id":"1","tags":["a","b","c"]})", R"({"id":"1","size":1})",
+        R"({"id":"1","size":"x"})", "no JSON", ""}) {
     EXPECT_EQ(violations(body).size(), 1u) << body;
   }
   EXPECT_THAT(violations(R"({"id":"1"})", {{"ETag", "7"}}), ElementsAre(HasSubstr("ETag")));

@@ -39,17 +39,21 @@ class Responses : public RunningPlatform {
   }
 
   // Sends a request below /admin/v1 with the operator's token, and expects that it succeeds.
-  http::Response admin(const std::string& method, const std::string& path, const std::string& body = "") {
-    const std::string token = base::read_file(platform().endpoints().admin_token_file).value().substr(0, 64);
-    const http::Response response = send(method, "/admin/v1" + path,
-        {{"Authorization", "Bearer " + token}, {"Idempotency-Key", new_key()}}, body);
+  http::Response admin(const std::string& method, const std::string& path,
+                       const std::string& body = "") {
+    const std::string token =
+        base::read_file(platform().endpoints().admin_token_file).value().substr(0, 64);
+    const http::Response response =
+        send(method, "/admin/v1" + path,
+             {{"Authorization", "Bearer " + token}, {"Idempotency-Key", new_key()}}, body);
     EXPECT_EQ(response.status / 100, 2) << method << " " << path << ": " << response.body;
     return response;
   }
 
   // Stores one record of each kind, so that responses are not empty. Returns the ids by collection.
   std::map<std::string, std::string> create_records() {
-    const std::string id = text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 2}), new_key()), "/id");
+    const std::string id =
+        text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 2}), new_key()), "/id");
     EXPECT_EQ(wait_for_outcome(id), "completed");
     const std::string order = "/orders/" + id;
     const auto with_version = [&](json::Object body) {
@@ -62,15 +66,20 @@ class Responses : public RunningPlatform {
     admin("POST", order + "/label", R"({"label":"genuine","source":"review"})");
     admin("POST", "/fraud/lists/block/email", R"({"value":"blocked@example.org","days":1})");
     admin("POST", "/suggestions/exclusions/" + std::string(kAlsoPlenty.id));
-    const http::Response voucher = admin("POST", "/vouchers",
+    const http::Response voucher = admin(
+        "POST", "/vouchers",
         R"({"amount":{"currency":"EUR","minor":100},"minimum":{"currency":"EUR","minor":900},)"
-        R"("expires_at":"2099-01-01T00:00:00Z","uses_max":5,"excluded_books":[{"id":")" + std::string(kPlenty.id) + R"("}]})");
-    return {{"orders", id}, {"books", kPlenty.id}, {"vouchers", number_of(voucher, "/id")},
+        R"("expires_at":"2099-01-01T00:00:00Z","uses_max":5,"excluded_books":[{"id":")" +
+            std::string(kPlenty.id) + R"("}]})");
+    return {{"orders", id},
+            {"books", kPlenty.id},
+            {"vouchers", number_of(voucher, "/id")},
             {"messages", number_of(admin("GET", "/messages"), "/items/0/id")}};
   }
 
   // Returns the admin paths that have `method`, without their prefix. `ids` replace the parameters.
-  std::vector<std::string> admin_paths(const char* method, const std::map<std::string, std::string>& ids) {
+  std::vector<std::string> admin_paths(const char* method,
+                                       const std::map<std::string, std::string>& ids) {
     constexpr std::string_view kPrefix = "/admin/v1";
     const json::Value document = served_document();
     std::vector<std::string> paths;
@@ -85,7 +94,8 @@ class Responses : public RunningPlatform {
 };
 
 TEST_F(Responses, OnlyTheOpenApiDocumentIsUntyped) {
-  EXPECT_THAT(Contract(served_document()).untyped_places(), ElementsAre("get /openapi.json 200 /*"));
+  EXPECT_THAT(Contract(served_document()).untyped_places(),
+              ElementsAre("get /openapi.json 200 /*"));
 }
 
 // Returns the names of the parameters of `operation`.
@@ -104,13 +114,15 @@ TEST_F(Responses, EveryAdminListHasItemsAndNextCursor) {
     SCOPED_TRACE(std::string(path));
     for (const auto& [method, operation] : operations.as_object()) {
       std::error_code absent;
-      const json::Value* body = operation.find_pointer("/responses/200/content/application~1json/schema", absent);
+      const json::Value* body =
+          operation.find_pointer("/responses/200/content/application~1json/schema", absent);
       if (body == nullptr) continue;
       const json::Value& schema = contract.resolve(*body);
       const json::Object& fields = schema.at("properties").as_object();
       const std::set<std::string> parameters = parameter_names(contract, operation);
       const bool is_list = operation.at("operationId").as_string().starts_with("list") ||
-          parameters.contains("limit") || fields.contains("items") || fields.contains("next_cursor");
+                           parameters.contains("limit") || fields.contains("items") ||
+                           fields.contains("next_cursor");
       if (!is_list) continue;
       ++lists;
       ASSERT_THAT(schema.at("required").as_array(), IsSupersetOf({"items", "next_cursor"}));
@@ -129,8 +141,10 @@ TEST_F(Responses, AdminResponsesWithRecordsMatchContract) {
     admin("GET", path == "/sales/export" ? path + "?from=2020-01-01&to=2200-01-01" : path);
   }
   json::Object customer;
-  customer["email"] = text_of(admin("GET", "/orders/" + ids.at("orders")), "/operator/customer/email");
-  EXPECT_EQ(text_of(admin("POST", "/customers/export", json::write(customer)), "/items/0/id"), ids.at("orders"));
+  customer["email"] =
+      text_of(admin("GET", "/orders/" + ids.at("orders")), "/operator/customer/email");
+  EXPECT_EQ(text_of(admin("POST", "/customers/export", json::write(customer)), "/items/0/id"),
+            ids.at("orders"));
 }
 
 TEST_F(Responses, EveryPutAcceptsTheBodyOfItsGetAndKeepsTheRecord) {

@@ -21,7 +21,7 @@ async function ship(page, id, fields) {
 }
 
 async function keptMail(page, id, kind) {
-  const find = async () => (await adminApi(page, 'GET', `messages?order_id=${id}`)).messages.find((message) => message.kind === kind);
+  const find = async () => (await adminApi(page, 'GET', `messages?order_id=${id}`)).items.find((message) => message.kind === kind);
   return adminApi(page, 'GET', `messages/${(await eventually(page, find)).id}`);
 }
 

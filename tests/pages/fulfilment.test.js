@@ -41,7 +41,7 @@ async function reviewAmount(page, amount) {
 
 // Follows the order's entry in the to-do list, once the server lists it.
 async function openTask(page, { id }, task, text) {
-  await eventually(page, async () => (await adminApi(page, 'GET', 'tasks')).orders.some((order) => order.id === id && order.task === task));
+  await eventually(page, async () => (await adminApi(page, 'GET', 'tasks')).items.some((order) => order.id === id && order.task === task));
   await page.goto('/console');
   await page.getByRole('link', { name: `${text}: order …${id.slice(-6)}` }).click();
 }

@@ -31,7 +31,7 @@ for (const file of readdirSync(`${SHOP}/messages`)) {
 }
 
 test('every binding, condition, role and availability of the API has a message', () => {
-  const { schemas } = read('../../src/services/orchestrator/middleware/openapi.json').components;
+  const { schemas } = read('../../src/services/orchestrator/schemas.json').components;
   for (const [prefix, schema] of Object.entries({ binding: 'Binding', condition: 'Condition', role: 'ContributorRole', supplier_availability: 'SupplierAvailability' })) {
     assert.deepEqual(schemas[schema].enum.filter((value) => !english[`${prefix}.${value}`]), [], schema);
   }

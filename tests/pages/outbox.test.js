@@ -6,7 +6,7 @@ import test from 'node:test';
 import { adminApi, checkLayout, eventually, placeOrder, signIn } from './operator.js';
 
 const button = (scope, name) => scope.getByRole('button', { name, exact: true });
-const messagesOf = async (page, query) => (await adminApi(page, 'GET', `messages?${query}`)).messages;
+const messagesOf = async (page, query) => (await adminApi(page, 'GET', `messages?${query}`)).items;
 const orderOneBook = (page, fields) => placeOrder(page, { bk_0267: 1 }, fields);
 
 test('a kept e-mail is shown as text, and its link opens the shop in another tab', async (t) => {
@@ -59,5 +59,5 @@ test('an endpoint shows its secret once, and its failed delivery is a task until
   page.once('dialog', (dialog) => dialog.accept());
   await button(page, `Delete ${url}`).click();
   await page.getByText('The endpoint is deleted.').waitFor();
-  assert.ok(!(await adminApi(page, 'GET', 'webhooks')).webhooks.some((webhook) => webhook.url === url));
+  assert.ok(!(await adminApi(page, 'GET', 'webhooks')).items.some((webhook) => webhook.url === url));
 });

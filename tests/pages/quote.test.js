@@ -63,7 +63,7 @@ test('a rejected voucher is explained at its field, and the total is without it'
   const cases = [
     [unique(), 'We do not recognise this code.'],
     [await createVoucher(page, { percentage_basis_points: 1000, minimum: { currency: 'EUR', minor: 99_900 } }), 'Your cart is below the minimum'],
-    [await createVoucher(page, { percentage_basis_points: 1000, excluded_books: ['bk_0267'] }), 'does not apply to these books'],
+    [await createVoucher(page, { percentage_basis_points: 1000, excluded_books: [{ id: 'bk_0267' }] }), 'does not apply to these books'],
   ];
   for (const [code, message] of cases) {
     await enterVoucher(page, code);

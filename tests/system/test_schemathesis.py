@@ -20,7 +20,7 @@ def schemathesis():
 def new_customer_token(url):
     """Places the document's example order and returns the token of its customer."""
     document = json.load(urllib.request.urlopen(f"{url}/openapi.json"))
-    order = document["paths"]["/v1/checkout"]["post"]["requestBody"]["content"]["application/json"]["example"]
+    order = document["components"]["schemas"]["CheckoutRequest"]["examples"][0]
     headers = {"Content-Type": "application/json", "Idempotency-Key": str(uuid.uuid4())}
     request = urllib.request.Request(f"{url}/v1/checkout", json.dumps(order).encode(), headers)
     return json.load(urllib.request.urlopen(request))["customer_token"]

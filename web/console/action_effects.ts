@@ -6,7 +6,7 @@ import type { Schema } from '../shared/schema';
 import { plural } from './format';
 
 export type ListedOrder = Schema<'ListedOrder'>;
-export type Address = Schema<'OperatorView'>['billing_address'];
+export type Address = Schema<'BillingAddress'>;
 export type Order = Schema<'OperatorOrder'>;
 export interface OrderAction {
   action: 'approve' | 'decline' | 'retry' | 'abort' | 'resolve'; name: string; needsReason?: boolean;

@@ -6,7 +6,7 @@ import type { Schema } from '../shared/schema';
 
 // An error response. `code` is its problem code, and `errors` are the invalid fields.
 export class ApiError extends Error {
-  constructor(readonly status: number, readonly code: string, detail: string, readonly errors: { pointer: string; detail?: string }[] = []) { super(detail); }
+  constructor(readonly status: number, readonly code: string, detail: string, readonly errors: Schema<'FieldError'>[] = []) { super(detail); }
 }
 
 const TIMEOUT_MS = 15_000;
@@ -16,7 +16,7 @@ const TIMEOUT_MS = 15_000;
 export async function fetchResponse(path: string, { headers, ...rest }: RequestInit = {}, timeoutMs = TIMEOUT_MS): Promise<Response> {
   const response = await fetch(withBase(path), { ...rest, headers: { 'Bookstore-Console': '1', ...headers }, signal: AbortSignal.timeout(timeoutMs) });
   if (response.ok) return response;
-  const body = await response.json().catch(() => null);
+  const body: Schema<'Problem'> | null = await response.json().catch(() => null);
   if (response.status === 401) signedOutHandler();
   throw new ApiError(response.status, body?.code ?? 'unknown', body?.errors?.[0]?.detail || body?.detail || body?.title || `The server returned HTTP ${response.status}.`, body?.errors);
 }

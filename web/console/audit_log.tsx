@@ -1,15 +1,13 @@
 // Audit log page: lists operators' actions, newest first.
 import { Link } from '../shared/router';
 import type { Schema } from '../shared/schema';
-import { StatusIcon } from './components';
+import { DamageMark, StatusIcon } from './components';
 import { date } from './format';
-import { usePages, type Page } from './requests';
+import { usePages } from './requests';
 
 const RESULTS = { ok: null, denied: 'bad', failed: 'wait', unknown: 'unknown' } as const;
 
-type Entry = Schema<'AuditLog'>['items'][number];
-
-function Row({ entry: { at, actor, client_address, action, target, result } }: { entry: Entry }) {
+function Row({ entry: { at, actor, client_address, action, target, result, damage } }: { entry: Schema<'AuditEntry'> }) {
   const icon = RESULTS[result];
   return (
     <tr>
@@ -18,13 +16,13 @@ function Row({ entry: { at, actor, client_address, action, target, result } }: {
       <td>{client_address}</td>
       <td>{action}</td>
       <td className="wrap">{/^ord_\w{26}$/.test(target) ? <Link href={`/console/orders/${target}`}>{target}</Link> : target}</td>
-      <td className="nowrap">{icon && <StatusIcon kind={icon} />}{result}</td>
+      <td className="nowrap">{icon && <StatusIcon kind={icon} />}{result}<DamageMark damage={damage} /></td>
     </tr>
   );
 }
 
 export function AuditLog() {
-  const { page, error, loadMore } = usePages<Page<Entry>>('/admin/v1/audit-log');
+  const { page, error, loadMore } = usePages<Schema<'AuditLog'>>('/admin/v1/audit-log');
   return (
     <main id="main" className="audit-log" tabIndex={-1} aria-busy={!page && !error}>
       <h1>Audit log</h1>

@@ -30,7 +30,7 @@ function StoredBook({ id, onDone, onCopy }: StoredBookProps) {
   const load = () => attempt(async () => setBook(await read(id)));
   useEffect(() => {
     load();
-    attempt(async () => setExcluded((await fetchJson<{ items: { book_id: string }[] }>(EXCLUSIONS)).items.some((item) => item.book_id === id)));
+    attempt(async () => setExcluded((await fetchJson<Schema<'ExclusionList'>>(EXCLUSIONS)).items.some((item) => item.book_id === id)));
   }, [id]);
   const alert = failure && <p role="alert">{failure}</p>;
   if (!book) return alert;

@@ -31,7 +31,7 @@ const IMPACT: Record<string, string> = {
   suggestions: 'orders continue without suggestions.',
   executor: 'calls go to the other cluster members.',
 };
-interface Policy { calls: { fraud: { checkout: { fallback: string } } } }
+type Policy = Schema<'FailurePolicy'>;
 const FRAUD_IMPACT: Record<string, string> = {
   accept_small: 'small orders are accepted, large ones need manual review.',
   review: 'every order needs manual review.',
@@ -75,7 +75,7 @@ function impactOf({ target, traffic_class, name, state }: Breaker, all: Breaker[
   if (target === 'executor' && state === 'forced_open') return 'no orders are accepted: all executor calls are blocked.';
   const hasHealthyPeer = all.some((one) => one.target === target && one.traffic_class === traffic_class && one.name !== name && STATES[one.state].kind === 'up');
   if (hasHealthyPeer) return 'calls go to another instance.';
-  if (policy && target === 'fraud' && traffic_class === 'checkout') return FRAUD_IMPACT[policy.calls.fraud.checkout.fallback];
+  if (policy && target === 'fraud' && traffic_class === 'checkout') return FRAUD_IMPACT[policy.calls.fraud.checkout.fallback!];
   // Also true of background calls, which discover the leader.
   if (target === 'executor') return IMPACT.executor;
   return TRAFFIC_CLASSES[traffic_class]?.impact ?? IMPACT[target];
@@ -146,9 +146,9 @@ export function Breakers() {
   const refresh = () => setRefreshCount((times) => times + 1);
   useEffect(() => {
     let timer = 0, stopped = false;
-    const poll = () => fetchJson<{ items: Breaker[] }>('/admin/v1/breakers')
+    const poll = () => fetchJson<Schema<'BreakerList'>>('/admin/v1/breakers')
       .then(({ items }) => { setBreakers([...items].sort((a, b) => Number(a.state === 'closed') - Number(b.state === 'closed'))); setError(''); }, (failure) => setError(errorMessage(failure)))
-      .then(() => fetchJson<{ policy: Policy }>('/admin/v1/policy'))
+      .then(() => fetchJson<Schema<'ActivePolicy'>>('/admin/v1/policy'))
       .then((response) => setPolicy(response.policy), () => setPolicy(undefined))
       .then(() => { if (!stopped) timer = window.setTimeout(poll, POLL_MS); });
     poll();

@@ -14,6 +14,9 @@ export const StatusIcon = ({ kind }: { kind: keyof typeof ICONS }) => (
   <svg className={`sign ${kind}`} viewBox="0 0 16 16" aria-hidden><path d={ICONS[kind]} fillRule="evenodd" /></svg>
 );
 
+// Marks a record whose stored data cannot be read. `damage` is the API's description of the fault.
+export const DamageMark = ({ damage }: { damage?: string | null }) => (damage ? <strong title={damage}> (damaged)</strong> : null);
+
 // Renders a message with `backticked` commands as code and without line breaks inside names such as
 // executor-2.
 export const RichText = ({ children }: { children: string }): ReactNode => <>{children.split(/(`[^`]+`|[a-z]+-\d+)/).map((part, i) => {

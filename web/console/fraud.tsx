@@ -3,13 +3,13 @@ import { useState, type ReactNode } from 'react';
 import { Link } from '../shared/router';
 import type { Schema } from '../shared/schema';
 import { ApiError, fetchJson } from './api';
+import { DamageMark } from './components';
 import { count, day, plural } from './format';
 import { ListForm } from './fraud_forms';
-import { SUBJECTS, type Label, type ListEntry } from './fraud_text';
-import { useChange, usePages, useResource, type Page } from './requests';
+import { SUBJECTS } from './fraud_text';
+import { useChange, usePages, useResource } from './requests';
 import { NeedsScope, useToken } from './session';
 
-type Model = Schema<'FraudModelList'>['items'][number];
 type ImportReport = Schema<'FraudLabelReport'>;
 
 const FILE_BYTES_MAX = 4 << 20;  // Must match the server's kImportBytesMax.
@@ -35,7 +35,7 @@ const Table = ({ name, headers, children }: { name: string; headers: string[]; c
 const OrderLink = ({ id }: { id: string }) => <Link href={`/console/orders/${id}`}><code>…{id.slice(-6)}</code></Link>;
 
 function Scorer() {
-  const { data, error, reload } = useResource<{ rules_version: string; items: Model[] }>('/admin/v1/fraud/models');
+  const { data, error, reload } = useResource<Schema<'FraudModelList'>>('/admin/v1/fraud/models');
   const { run, status } = useChange(reload);
   const permitted = useToken().scopes.includes('cluster');
   const [confirming, setConfirming] = useState<{ path: string; effect: string; action: string; done: string } | null>(null);
@@ -95,7 +95,7 @@ function LabelImport({ reload }: { reload: () => void }) {
 }
 
 function Labels() {
-  const { page, error, reload, loadMore } = usePages<Page<Label> & { fraud: number; genuine: number }>('/admin/v1/fraud/labels');
+  const { page, error, reload, loadMore } = usePages<Schema<'FraudLabelPage'>>('/admin/v1/fraud/labels');
   const { run, status } = useChange(reload);
   const permitted = useToken().scopes.includes('orders');
   const withdraw = (id: string) => () => run(() => fetchJson(`/admin/v1/orders/${id}/label`, { method: 'DELETE' }).then(() => `The label of ${id} is withdrawn.`));
@@ -104,9 +104,9 @@ function Labels() {
       <p>Labelled orders: {count(page?.fraud ?? 0)} fraud, {count(page?.genuine ?? 0)} genuine. A fraud label raises the score of later orders with the same card, e-mail address, address or network. Label a single order on its page.</p>
       <NeedsScope scope="orders" task="Changing labels"><LabelImport reload={reload} /></NeedsScope>
       {status}
-      <Table name="Labelled orders" headers={['Order', 'Label', 'Source', 'Known since', 'Recorded by']}>{page?.items.map(({ order_id, label, source, known_at, recorded_by }) => (
+      <Table name="Labelled orders" headers={['Order', 'Label', 'Source', 'Known since', 'Recorded by']}>{page?.items.map(({ order_id, label, source, known_at, recorded_by, damage }) => (
         <tr key={order_id}>
-          <td><OrderLink id={order_id} /></td><td>{label}</td><td>{source}</td><td className="nowrap">{day(known_at)}</td><td>{recorded_by}</td>
+          <td><OrderLink id={order_id} /></td><td>{label}<DamageMark damage={damage} /></td><td>{source}</td><td className="nowrap">{day(known_at)}</td><td>{recorded_by}</td>
           <td>{permitted && <button className="plain" aria-label={`Withdraw the label of ${order_id}`} onClick={withdraw(order_id)}>Withdraw</button>}</td>
         </tr>
       )) ?? []}</Table>
@@ -116,7 +116,7 @@ function Labels() {
 }
 
 function Lists() {
-  const { page, error, reload, loadMore } = usePages<Page<ListEntry>>('/admin/v1/fraud/lists');
+  const { page, error, reload, loadMore } = usePages<Schema<'FraudListPage'>>('/admin/v1/fraud/lists');
   const { run, status } = useChange(reload);
   const permitted = useToken().scopes.includes('orders');
   const remove = (id: number) => () => run(() => fetchJson(`/admin/v1/fraud/lists/${id}`, { method: 'DELETE' }).then(() => `Entry ${id} is removed.`));
@@ -125,9 +125,9 @@ function Lists() {
       <p>Orders with a blocked subject are rejected. To block a card or a postal address, or to allow a subject, open one of its orders. Only a hash of the subject is stored, so it is not shown here.</p>
       <NeedsScope scope="orders" task="Changing the lists"><ListForm subjects={{ email: SUBJECTS.email, network: 'network of an IP address' }} run={run} /></NeedsScope>
       {status}
-      <Table name="List entries" headers={['Entry', 'List', 'Subject', 'From order', 'Expires', 'Added by', 'Note']}>{page?.items.map(({ id, list, subject, order_id, expires_at, key_replaced, created_by, note }) => (
+      <Table name="List entries" headers={['Entry', 'List', 'Subject', 'From order', 'Expires', 'Added by', 'Note']}>{page?.items.map(({ id, list, subject, order_id, expires_at, key_replaced, created_by, note, damage }) => (
         <tr key={id}>
-          <td>{id}</td><td>{list}</td><td>{SUBJECTS[subject] ?? subject}</td><td>{order_id && <OrderLink id={order_id} />}</td>
+          <td>{id}</td><td>{list}<DamageMark damage={damage} /></td><td>{SUBJECTS[subject] ?? subject}</td><td>{order_id && <OrderLink id={order_id} />}</td>
           <td className="nowrap">{key_replaced ? 'No effect: key replaced' : day(expires_at)}</td><td>{created_by}</td><td className="wrap">{note}</td>
           <td>{permitted && <button className="plain" aria-label={`Remove entry ${id}`} onClick={remove(id)}>Remove</button>}</td>
         </tr>

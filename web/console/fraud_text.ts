@@ -2,7 +2,6 @@
 import type { Schema } from '../shared/schema';
 
 export type Scoring = Schema<'FraudScoring'>;
-export type Label = Schema<'FraudLabel'>;
 export type OrderFraud = Schema<'OrderFraud'>;
 export type ListEntry = Schema<'FraudListEntry'>;
 

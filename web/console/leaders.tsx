@@ -16,7 +16,7 @@ export function Leaders({ leader }: { leader?: string }) {
   const [changes, setChanges] = useState<Leader[] | null>(null);
   useEffect(() => {
     // On error, keep the previous list.
-    fetchJson<{ items: Leader[] }>('/admin/v1/leaders').then(({ items }) => setChanges(items.reverse()), () => {});
+    fetchJson<Schema<'LeaderChangeList'>>('/admin/v1/leaders').then(({ items }) => setChanges(items.reverse()), () => {});
   }, [leader]);
   if (!changes) return null;
   return (

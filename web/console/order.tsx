@@ -143,8 +143,8 @@ export function OrderPage({ id }: { id: string }) {
     // The timeline request below reports the error.
     fetchJson<Order>(`/admin/v1/orders/${path}`).then(setOrder, () => {});
     // Optional: the diagram is useful without them.
-    const earlier = fetchJson<{ items: Abandoned[] }>(`/admin/v1/orders/${path}/attempts`).then((response) => response.items, () => []);
-    const logLines = fetchJson<{ items: LogLine[]; available: boolean }>(`/admin/v1/orders/${path}/log`).then((response) => response.available ? response.items : null, () => null);
+    const earlier = fetchJson<Schema<'AttemptList'>>(`/admin/v1/orders/${path}/attempts`).then((response) => response.items, () => []);
+    const logLines = fetchJson<Schema<'OrderLog'>>(`/admin/v1/orders/${path}/log`).then((response) => response.available ? response.items : null, () => null);
     Promise.all([fetchJson<Timeline>(`/admin/v1/orders/${path}/timeline`), earlier, logLines]).then(([history, others, lines]) => {
       setAbandoned(others);
       setLog(lines);

@@ -1,6 +1,7 @@
 // An order's fraud scores with their largest contributions, its label, and the forms that act on it.
 import { fetchJson } from './api';
 import type { Order } from './action_effects';
+import { DamageMark } from './components';
 import { day } from './format';
 import { LabelForm, ListForm } from './fraud_forms';
 import { SUBJECTS, describeReason, describeScore, type OrderFraud, type Scoring } from './fraud_text';
@@ -45,7 +46,7 @@ export function OrderFraudSection({ order }: { order: Order }) {
       <Reasons order={order} fraud={fraud} />
       {error && <p>The contributions and the label cannot be loaded: {error} <button className="button text" onClick={reload}>Retry</button></p>}
       {fraud && !fraud.assessment && <p className="soft">No assessment is stored for this order.</p>}
-      {fraud && <p>{label ? <>Label: <b>{label.label}</b> ({label.source}), known since {day(label.known_at)}, recorded by <bdi>{label.recorded_by}</bdi>.</> : 'The order has no label.'}</p>}
+      {fraud && <p>{label ? <>Label: <b>{label.label}</b> ({label.source}), known since {day(label.known_at)}, recorded by <bdi>{label.recorded_by}</bdi><DamageMark damage={label.damage} />.</> : 'The order has no label.'}</p>}
       {fraud && !order.operator.anonymised_at && <details>
         <summary>Label, block or allow</summary>
         <NeedsScope scope="orders" task="Changing labels and lists">

@@ -2,11 +2,11 @@
 import { useRef, useState, type FormEvent } from 'react';
 import { money } from '../shared/money';
 import { Link, navigate } from '../shared/router';
+import type { Schema } from '../shared/schema';
 import { fetchJson, errorMessage } from './api';
-import type { ListedOrder } from './action_effects';
 import { date } from './format';
 
-interface Found { text: string; items: (ListedOrder & { created_at: string })[]; next_cursor: string | null }
+type Found = Schema<'OrderList'> & { text: string };
 
 export function OrderSearch() {
   const [found, setFound] = useState<Found | null>(null);
@@ -16,7 +16,7 @@ export function OrderSearch() {
   const search = async (text: string, earlier?: Found) => {
     setError('');
     try {
-      const { items, next_cursor } = await fetchJson<Omit<Found, 'text'>>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}${earlier ? `&cursor=${earlier.next_cursor}` : ''}`);
+      const { items, next_cursor } = await fetchJson<Schema<'OrderList'>>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}${earlier ? `&cursor=${earlier.next_cursor}` : ''}`);
       if (!earlier && items.length === 1 && !next_cursor) return navigate(`/console/orders/${items[0].id}`);
       setFound({ text, items: [...earlier?.items ?? [], ...items], next_cursor });
       if (earlier && !next_cursor) results.current?.focus(); // The focused button is removed.

@@ -33,11 +33,9 @@ export function usePolling(active: boolean, version: unknown, reload: () => unkn
   }, [active, version]);
 }
 
-export interface Page<Item> { items: Item[]; next_cursor: string | null }
-
 // Like useResource(), for a list with cursor pagination. loadMore() appends the next page to the
 // properties in `lists`.
-export function usePages<P extends { next_cursor: string | null }>(path: string, lists = ['items'] as (keyof P)[]) {
+export function usePages<P extends { items: unknown[]; next_cursor: string | null }>(path: string, lists = ['items'] as (keyof P)[]) {
   const { data: page, error, reload, load } = useResource<P>(path, path);
   const loadMore = () => (page?.next_cursor
     ? load(`${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(page.next_cursor)}`, (next) => lists.reduce((all, list) => ({ ...all, [list]: [page[list], next[list]].flat() }), next))

@@ -71,5 +71,5 @@ export function inputOf(texts: Texts, original: Partial<Voucher>): { input: Vouc
 const FIELDS: Record<string, keyof FieldErrors> = { code: 'code', minimum: 'minimum', expires_at: 'lastDay', uses_max: 'usesMax', excluded_books: 'books' };
 
 // Assigns the server's errors to fields.
-export const fieldErrorsOf = (errors: { pointer: string; detail?: string }[]): FieldErrors => Object.fromEntries(errors.map(
+export const fieldErrorsOf = (errors: Schema<'FieldError'>[]): FieldErrors => Object.fromEntries(errors.map(
   ({ pointer, detail = 'Is not valid.' }) => [pointer.endsWith('/currency') ? 'currency' : FIELDS[pointer.split('/')[1]] ?? 'value', detail]));

@@ -66,7 +66,7 @@ function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
     if (Object.keys(errors).length > 0) return reject(errors);
     setSaving(true);
     try {
-      onSaved(await send({ ...input, disabled, excluded_books: books.map(({ id }) => id) }, voucher));
+      onSaved(await send({ ...input, disabled, excluded_books: books.map(({ id }) => ({ id })) }, voucher));
     } catch (error) {
       const advice = error instanceof ApiError && error.status === 412 ? ' Cancel, and edit it again.' : '';
       if (error instanceof ApiError && error.errors.length > 0) reject(fieldErrorsOf(error.errors));

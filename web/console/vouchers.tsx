@@ -4,6 +4,7 @@ import { money } from '../shared/money';
 import type { Schema } from '../shared/schema';
 import { fetchJson } from './api';
 import { catalogueCurrency } from './book';
+import { DamageMark } from './components';
 import { count, day, plural } from './format';
 import { onFields, useChange, usePages } from './requests';
 import { NeedsScope } from './session';
@@ -19,19 +20,20 @@ const conditionsOf = ({ minimum, expires_at, excluded_books }: Voucher) => [
   excluded_books.length > 0 && `${plural(excluded_books.length, 'book')} excluded`,
 ].filter(Boolean).join(', ') || 'none';
 
+// The terms of a damaged voucher are incomplete, so they are neither shown nor offered for saving.
 function Row({ voucher, edit, remove }: { voucher: Voucher; edit: () => void; remove: () => void }) {
-  const { id, code, uses, uses_max, status, disabled } = voucher;
+  const { id, code, uses, uses_max, status, disabled, damage } = voucher;
   const removal = uses > 0 ? 'Disable' : 'Delete';
   return (
     <tr>
       <th scope="row" className="nowrap"><code>{code}</code></th>
-      <td>{discountOf(voucher)}</td>
-      <td>{conditionsOf(voucher)}</td>
+      <td>{!damage && discountOf(voucher)}</td>
+      <td>{!damage && conditionsOf(voucher)}</td>
       <td className="nowrap">{count(uses)}{uses_max && ` of ${count(uses_max)}`}</td>
-      <td className={status === 'active' ? undefined : 'soft'}>{STATUSES[status]}</td>
+      <td className={status === 'active' ? undefined : 'soft'}>{STATUSES[status]}<DamageMark damage={damage} /></td>
       <td className="soft">{id}</td>
       <td className="nowrap">
-        <button className="button text" aria-label={`Edit ${code}`} onClick={edit}>Edit</button>
+        {!damage && <button className="button text" aria-label={`Edit ${code}`} onClick={edit}>Edit</button>}
         {!(disabled && uses > 0) && <button className="button text" aria-label={`${removal} ${code}`} onClick={remove}>{removal}</button>}
       </td>
     </tr>

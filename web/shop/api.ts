@@ -15,8 +15,9 @@ export type FilterCounts = NonNullable<BookPage['counts']>;
 
 export type BookPage = Schema<'BookPage'>;
 
-export type SuggestionReason = Suggestion['because'];
+export type SuggestionReason = Schema<'SuggestionReason'>;
 export type Suggestion = Schema<'Suggestion'>;
+export type SuggestionList = Schema<'SuggestionList'>;
 
 export type Status = Order['status'];
 
@@ -27,7 +28,7 @@ export type OwnOrder = Order & Required<Pick<Order, 'totals' | 'lines'>>;
 export const isOwn = (order: Order): order is OwnOrder => 'lines' in order;
 
 // Returns the status to show. For a completed order, it includes what has happened since the payment.
-export function stageOf({ status, fulfillment }: Order) {
+export function stageOf({ status, fulfillment }: Pick<Order, 'status' | 'fulfillment'>) {
   const later = (['partly_shipped', 'shipped', 'canceled'] as const).find((name) => name === fulfillment?.status);
   return status === 'completed' ? later ?? status : status;
 }

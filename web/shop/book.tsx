@@ -1,6 +1,6 @@
 // The book page: details, price, "Add to cart" and similar books.
 import { useEffect, useState, type CSSProperties } from 'react';
-import { isPermanent, readBook, cachedBook, type Book, type Suggestion } from './api';
+import { isPermanent, readBook, cachedBook, type Book, type Suggestion, type SuggestionList } from './api';
 import { BookFacts, People } from './book_facts';
 import { useReturnCount } from './cache';
 import { t } from './messages';
@@ -95,7 +95,7 @@ function SimilarBooks({ id, hasCoverImages }: { id: string; hasCoverImages: bool
   const [books, setBooks] = useState<Suggestion[]>([]);
   useEffect(() => {
     let mounted = true;
-    customerRequest<{ items: Suggestion[] }>(`/v1/books/${encodeURIComponent(id)}/similar?limit=6`).then(async ({ body: { items } }) => {
+    customerRequest<SuggestionList>(`/v1/books/${encodeURIComponent(id)}/similar?limit=6`).then(async ({ body: { items } }) => {
       if (hasCoverImages) await Promise.all(items.map(({ book_id }) => readBook(book_id).catch(() => {})));
       if (mounted) setBooks(items);
     }, () => {});

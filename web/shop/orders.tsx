@@ -1,19 +1,21 @@
 // The order history of this browser's customer, or of an order link's address, newest first.
 import { useEffect, useRef, useState } from 'react';
-import { isPermanent, apiRequest, isOwn, readBook, stageOf, type Order } from './api';
+import { isPermanent, apiRequest, readBook, stageOf, type Order } from './api';
 import { adoptLink, linkExpired, linkToken, orderRequest } from './order_link';
 import { SendForm } from './send_form';
 import { store, useStore } from './storage';
 import { Covers, Title, conditionText, formatDate, money } from './components';
 import { t } from './messages';
 import { Link, useRoute, useTitle } from '../shared/router';
+import type { Schema } from '../shared/schema';
 
 const PAGE_SIZE = 10;
 
 // CSS class by order status.
 const TONES: Partial<Record<ReturnType<typeof stageOf>, string>> = { completed: 'good', partly_shipped: 'good', shipped: 'good', awaiting_payment: 'wait', in_review: 'wait', needs_attention: 'wait', failed: 'bad', rejected: 'bad', canceled: 'over' };
 
-interface Page { items: Order[]; next_cursor: string | null }
+type ListedOrder = Schema<'CustomerOrder'> | Order;
+interface Page { items: ListedOrder[]; next_cursor: string | null }
 
 // Fetches one page of orders by link or customer token. Without a token, or if the server rejects the
 // request, falls back to the order ids stored in this browser; the cursor is then a numeric offset,
@@ -22,7 +24,7 @@ async function readOrders(cursor: string | null): Promise<Page> {
   const { token, placed } = store.read();
   if ((token || linkToken()) && !/^\d+$/.test(cursor ?? '')) {
     try {
-      const { body } = await orderRequest<Page>(undefined, `/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE_SIZE}`, ...cursor && { cursor } })}`);
+      const { body } = await orderRequest<Schema<'CustomerOrderPage'>>(undefined, `/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE_SIZE}`, ...cursor && { cursor } })}`);
       return body;
     } catch (error) {
       if (!isPermanent(error)) throw error;
@@ -37,10 +39,10 @@ async function readOrders(cursor: string | null): Promise<Page> {
   return { items: orders.flatMap((order) => order ?? []), next_cursor: placed.length > from + PAGE_SIZE ? `${from + PAGE_SIZE}` : null };
 }
 
-function Entry({ order }: { order: Order }) {
+function Entry({ order }: { order: ListedOrder }) {
   const { id, created_at } = order;
   const status = stageOf(order);
-  const lines = isOwn(order) ? order.lines : [];
+  const lines = order.lines ?? [];
   const [authors, setAuthors] = useState<string[][]>();
   useEffect(() => {
     Promise.all(lines.slice(0, 4).map(({ book_id }) => readBook(book_id).then((book) => book.authors, () => []))).then(setAuthors);
@@ -54,7 +56,7 @@ function Entry({ order }: { order: Order }) {
         <p className="small">{lines.map(({ title, condition }, i) => [i > 0 && ', ', <Title key={i} title={title} />, conditionText(condition) && ` (${conditionText(condition)})`])}</p>
       </div>
       <p className={`state ${TONES[status] ?? ''}`}>{t(`orders.status.${status === 'submitting' ? 'received' : status}`)}</p>
-      <p className="number">{isOwn(order) && money(order.totals.grand)}</p>
+      <p className="number">{order.totals && money(order.totals.grand)}</p>
     </li>
   );
 }

@@ -1,7 +1,7 @@
 // The home and search page. The query is kept in the URL, so that results can be bookmarked, shared
 // and restored by Back.
 import { useEffect, useId, useRef, useState } from 'react';
-import { readBooks, type BookPage, type Suggestion } from './api';
+import { readBooks, type BookPage, type Suggestion, type SuggestionList } from './api';
 import { customerRequest } from './customer';
 import { ActiveFilters, Filters } from './filters';
 import { formatResultCount, useBooks } from './search_results';
@@ -22,7 +22,7 @@ function ForYou() {
   useEffect(() => {
     if (!token) return;
     const controller = new AbortController();
-    customerRequest<{ items: Suggestion[] }>('/v1/customers/me/recommendations?limit=6', { signal: controller.signal }).then(({ body }) => setBooks(body.items), () => {});
+    customerRequest<SuggestionList>('/v1/customers/me/recommendations?limit=6', { signal: controller.signal }).then(({ body }) => setBooks(body.items), () => {});
     return () => {
       controller.abort();
       setBooks([]);

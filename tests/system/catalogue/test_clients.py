@@ -32,7 +32,7 @@ def run(shop, tmp_path):
 
 def assert_places_an_order(run, shop, *program):
     document = json.load(urllib.request.urlopen(f"{shop.url}/openapi.json"))
-    order = document["paths"]["/v1/checkout"]["post"]["requestBody"]["content"]["application/json"]["example"]
+    order = document["components"]["schemas"]["CheckoutRequest"]["examples"][0]
     order["customer"]["email"] = f"{uuid.uuid4().hex[:8]}@example.org"
     order["shipping_address"] = order["billing_address"] | {"name": "Mary Somerville"}
     token = (shop.state / "admin.token").read_text().strip()

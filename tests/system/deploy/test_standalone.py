@@ -223,7 +223,7 @@ def test_installed_orchestrator_serves_the_pages_and_reports_that_it_has_no_logs
     assert [http(url + path).status for path in ("/", "/console")] == [200, 200]
     token = (remote.home / "secrets" / "operator" / "admin.token").read_text()
     log = http(f"{url}/admin/v1/orders/{remote.order}/log", headers={"Authorization": f"Bearer {token}"})
-    assert json.loads(log.body) == {"items": [], "available": False}
+    assert json.loads(log.body) == {"items": [], "next_cursor": None, "available": False}
 
 
 @pytest.mark.parametrize("command, exits, expected", [

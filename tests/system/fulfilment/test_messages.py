@@ -114,15 +114,15 @@ def wait_for_message(order, channel, text):
     """Returns the order's message whose status or last error contains `text`."""
     def found():
         page = expect(200, admin(order.platform, "GET", f"/messages?channel={channel}&order_id={order.id}"))
-        return next((item for item in page["messages"] if text in item["status"] + item.get("last_error", "")), None)
+        return next((item for item in page["items"] if text in item["status"] + item.get("last_error", "")), None)
     return wait_for(found, f"a message with '{text}'", TIMEOUT_SECONDS)
 
 
 def read_feed(shop, cursor):
     changes = []
     while True:
-        page = expect(200, admin(shop, "GET", f"/changes?after={cursor}&limit=1000"))
-        changes, cursor = changes + page["changes"], page["cursor"]
+        page = expect(200, admin(shop, "GET", f"/changes?cursor={cursor}&limit=1000"))
+        changes, cursor = changes + page["items"], page["next_cursor"]
         if not page["has_more"]:
             return changes, cursor
 

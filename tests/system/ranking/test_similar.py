@@ -64,7 +64,7 @@ def test_documented_commands_exclude_a_book_until_it_is_included(shop):
     assert request(shop, "GET", f"/v1/books/{book_id}").status == 200
 
     shop.run(*include)
-    assert shop.json(*excluded) == {"items": []}
+    assert shop.json(*excluded) == {"items": [], "next_cursor": None}
     assert book_id in ids(similar(shop, page, 19))
     wait_for(lambda: {"suggestions.exclude", "suggestions.include"} <=
              {entry["action"] for entry in shop.json("audit-log")["items"]}, "the audit entries")

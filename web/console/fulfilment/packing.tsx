@@ -69,10 +69,10 @@ function PrintLinks({ ids, selected }: { ids: string[]; selected: boolean }) {
 }
 
 export function Packing() {
-  const { page, error, reload, loadMore } = usePages<PackingList>('/admin/v1/packing?limit=50', ['orders', 'damaged']);
+  const { page, error, reload, loadMore } = usePages<PackingList>('/admin/v1/packing?limit=50', ['items', 'damaged']);
   const { report, outcome } = useOutcome(reload);
   const [marked, setMarked] = useState<string[]>([]);
-  const shippable = page?.orders.filter(({ blocked }) => !blocked).map(({ id }) => id) ?? [];
+  const shippable = page?.items.filter(({ blocked }) => !blocked).map(({ id }) => id) ?? [];
   const selected = shippable.filter((id) => marked.includes(id));
   return (
     <main id="main" className="packing" tabIndex={-1} aria-busy={!page && !error}>
@@ -80,12 +80,12 @@ export function Packing() {
       <p>Express orders come first, then the oldest.</p>
       <NeedsScope scope="orders" task="Recording a shipment">{outcome}</NeedsScope>
       {page?.damaged.map((id) => <p key={id} className="notice">Order <code>{id}</code> cannot be packed, because its stored data is damaged.</p>)}
-      {page?.orders.length === 0 && page.damaged.length === 0 && <p className="notice">There is nothing to pack.</p>}
+      {page?.items.length === 0 && page.damaged.length === 0 && <p className="notice">There is nothing to pack.</p>}
       {shippable.length > 0 && <div className="actions">
         <Checkbox checked={selected.length === shippable.length} onChange={(all) => setMarked(all ? shippable : [])}>Select all</Checkbox>
         <PrintLinks ids={selected.length > 0 ? selected : shippable} selected={selected.length > 0} />
       </div>}
-      <ul>{page?.orders.map((order) => (
+      <ul>{page?.items.map((order) => (
         <Parcel key={order.id} order={order} report={report} selected={selected.includes(order.id)}
           select={(on) => setMarked(on ? [...selected, order.id] : selected.filter((id) => id !== order.id))} />
       ))}</ul>

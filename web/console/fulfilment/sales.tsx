@@ -4,7 +4,7 @@ import { money } from '../../shared/money';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import { Field } from '../book_form';
-import { LoadError, RadioGroup } from '../components';
+import { DamageMark, LoadError, RadioGroup } from '../components';
 import { useDownload } from '../download';
 import { date, shortId } from '../format';
 import { useFilters, usePages } from '../requests';
@@ -21,7 +21,7 @@ const Row = ({ order: { id, created_at, customer_name, status, fulfilment, total
     <th scope="row"><Link href={`/console/orders/${id}`}>{shortId(id)}</Link></th>
     <td className="nowrap">{date(created_at)}</td>
     <td className="wrap"><bdi>{customer_name || 'Anonymised'}</bdi></td>
-    <td>{STATES[status]}{damage && <strong title={damage}> (damaged)</strong>}</td>
+    <td>{STATES[status]}<DamageMark damage={damage} /></td>
     <td>{status === 'completed' && fulfilment && FULFILMENT_STATUSES[fulfilment]}</td>
     <td className="number">{money(total)}</td>
   </tr>

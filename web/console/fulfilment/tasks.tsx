@@ -10,7 +10,7 @@ import { useResource } from '../requests';
 type TaskList = Schema<'Tasks'>;
 
 const REFRESH_MS = 15_000;
-const ORDER_TASKS: Record<TaskList['orders'][number]['task'], string> = {
+const ORDER_TASKS: Record<TaskList['items'][number]['task'], string> = {
   withdrawal: 'Refund a withdrawal',
   refund_failed: 'Repeat a failed refund',
   refund_unknown: 'Check a refund with an unknown outcome',
@@ -30,8 +30,8 @@ export function Tasks() {
     const timer = setInterval(() => { if (!document.hidden) refresh(); }, REFRESH_MS);
     return () => clearInterval(timer);
   }, []);
-  const failedCount = failed.data?.messages.length ?? 0;
-  const nothing = tasks && failed.data && tasks.to_pack + tasks.in_review + tasks.needs_attention + tasks.orders.length + failedCount === 0;
+  const failedCount = failed.data?.items.length ?? 0;
+  const nothing = tasks && failed.data && tasks.to_pack + tasks.in_review + tasks.needs_attention + tasks.items.length + failedCount === 0;
   return (
     <section className="tasks" aria-labelledby="tasks-title" aria-busy={!tasks && !error}>
       <h2 id="tasks-title">To do</h2>
@@ -43,7 +43,7 @@ export function Tasks() {
           <Total href="/console/orders" total={tasks.in_review} one="order to review" many="orders to review" />
           <Total href="/console/messages?status=failed" total={failedCount} more={Boolean(failed.data?.next_cursor)} one="failed message" many="failed messages" />
         </ul>
-        <ul className="single">{tasks.orders.map(({ id, task, since }, i) => (
+        <ul className="single">{tasks.items.map(({ id, task, since }, i) => (
           <li key={i}><Link href={`/console/orders/${id}`}>{ORDER_TASKS[task]}: order {shortId(id)}</Link> <span className="soft nowrap">since {date(since)}</span></li>
         ))}</ul>
       </>}

@@ -64,8 +64,8 @@ function MessageItem({ message, canSendMail, reload }: { message: Message; canSe
 export function MessageItems({ list: { page, error, reload, loadMore }, empty }: { list: ReturnType<typeof usePages<MessageList>>; empty: string }) {
   return (
     <div className="message-list" aria-busy={!page && !error}>
-      {page?.messages.map((message) => <MessageItem key={message.id} message={message} canSendMail={page.smtp_configured} reload={reload} />)}
-      {page?.messages.length === 0 && <p className="soft">{empty}</p>}
+      {page?.items.map((message) => <MessageItem key={message.id} message={message} canSendMail={page.smtp_configured} reload={reload} />)}
+      {page?.items.length === 0 && <p className="soft">{empty}</p>}
       {page?.next_cursor && <button className="button text" onClick={loadMore}>Show older messages</button>}
       <LoadError error={error} retry={reload} />
     </div>
@@ -75,7 +75,7 @@ export function MessageItems({ list: { page, error, reload, loadMore }, empty }:
 const DISPATCH_MS = 2000;  // A message is created shortly after the change that causes it.
 
 export function OrderMessages({ orderId, version }: { orderId: string; version: number }) {
-  const list = usePages<MessageList>(`${MESSAGES}?order_id=${orderId}`, ['messages']);
+  const list = usePages<MessageList>(`${MESSAGES}?order_id=${orderId}`);
   useEffect(() => {
     const timer = setTimeout(list.reload, DISPATCH_MS);
     return () => clearTimeout(timer);

@@ -10,9 +10,9 @@ import { Webhooks } from './webhooks';
 
 function Deliveries() {
   const { query, filter } = useFilters(['channel', 'status']);
-  const list = usePages<MessageList>(`${MESSAGES}?limit=25${query}`, ['messages']);
+  const list = usePages<MessageList>(`${MESSAGES}?limit=25${query}`);
   const { run, status } = useChange(list.reload);
-  const canRetry = useHasScope('orders') && list.page?.messages.some((message) => message.status === 'failed');
+  const canRetry = useHasScope('orders') && list.page?.items.some((message) => message.status === 'failed');
   const retryAll = () => run(() => fetchJson<Schema<'RetriedMessages'>>(`${MESSAGES}/retry`, { method: 'POST' }).then(
     ({ retried, has_more }) => `${plural(retried, 'message')} queued again.${has_more ? ' Repeat this for the rest.' : ''}`));
   return (

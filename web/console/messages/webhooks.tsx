@@ -50,7 +50,7 @@ export function Webhooks() {
       <p>Each endpoint receives a signed request when an order is completed, shipped, refunded or otherwise changed.</p>
       {outcome}
       <LoadError error={error} retry={reload} />
-      <ul className="records">{data?.webhooks.map((webhook) => (
+      <ul className="records">{data?.items.map((webhook) => (
         <li key={webhook.id}>
           <p><code>{webhook.url}</code></p>
           <p className="soft">{webhook.types?.join(', ') || 'All events'}; added on {day(webhook.created_at)}</p>

@@ -1,7 +1,7 @@
 #include "process/clock_host.h"
 
 #include "base/bytes.h"
-#include "causality/host_name.h"
+#include "causality/vector_clock.h"
 #include "telemetry/log.h"
 
 namespace bookstore::process {

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "causality/host_name.h"
+#include "causality/vector_clock.h"
 
 namespace bookstore::process {
 namespace {

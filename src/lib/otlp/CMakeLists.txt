@@ -12,8 +12,8 @@ set_target_properties(otlp_messages PROPERTIES UNITY_BUILD OFF)
 target_include_directories(otlp_messages SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 
 bookstore_library(NAME otlp LAYER 2
-  HDRS collector_client.h config.h exporter.h
-  SRCS collector_client.cc config.cc exporter.cc
+  HDRS config.h exporter.h
+  SRCS config.cc exporter.cc
   DEPS base http_user_agent otlp_messages telemetry
   EXTERNAL absl threads)
 

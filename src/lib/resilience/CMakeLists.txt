@@ -1,8 +1,8 @@
 # Failure-handling algorithms without I/O, used by rpc, http and checkout.
 bookstore_library(NAME resilience LAYER 1
-  HDRS admission.h circuit_breaker.h cpu_limit.h latency_limit.h retry_budget.h
+  HDRS admission.h circuit_breaker.h cpu_limit.h retry_budget.h
     token_buckets.h
-  SRCS circuit_breaker.cc cpu_limit.cc latency_limit.cc token_buckets.cc
+  SRCS circuit_breaker.cc cpu_limit.cc admission.cc token_buckets.cc
   DEPS base)
 
 bookstore_test(NAME resilience_test LABELS fast pure DEPS resilience

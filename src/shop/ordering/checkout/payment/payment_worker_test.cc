@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "base/concurrency/mailbox.h"
-#include "resilience/latency_limit.h"
+#include "resilience/admission.h"
 #include "tests/fakes/checkout/runner_fixture.h"
 
 namespace bookstore::checkout {

@@ -1,8 +1,7 @@
-#include "resilience/latency_limit.h"
+#include "resilience/admission.h"
 
 #include <algorithm>
 #include <cmath>
-
 #include "base/check.h"
 
 namespace bookstore::resilience {

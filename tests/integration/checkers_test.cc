@@ -12,6 +12,7 @@
 
 #include "http/client.h"
 #include "platform/os/ports.h"
+#include "eventually.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {
@@ -98,14 +99,6 @@ class TwoCheckers : public RunningPlatform {
  protected:
   static void SetUpTestSuite() { start_platform(TestPlatform::Settings{.checkers = 2}); }
 
-  template <class Condition>
-  static bool eventually(Condition reached) {
-    const base::Deadline deadline = within(30'000);
-    while (!reached()) {
-      if (deadline.passed(platform().clock())) return false;
-    }
-    return true;
-  }
   static postgres::Result sql(const std::string& text) {
     auto rows = platform().pool().query({text}, {}, within(10'000));
     EXPECT_TRUE(rows.ok()) << rows.status();

@@ -3,12 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <thread>
-
 #include "cli/audit/audit.h"
 #include "cli/recovery/reconcile_procedure.h"
 #include "contracts/methods.h"
 #include "postgres/decode.h"
+#include "eventually.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {
@@ -101,11 +100,7 @@ class DamagedRows : public ::testing::Test {
 
   // A lease is not notified, so this polls.
   static bool becomes_empty(const std::string& query) {
-    for (const base::Deadline end = deadline(); !end.passed(platform_->clock());) {
-      if (sql(query).value().empty()) return true;
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
-    return false;
+    return eventually([&] { return sql(query).value().empty(); }, 60'000);
   }
 
   // Sends a POST if there is a body. The status is 0 if there is no response.

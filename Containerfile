@@ -33,6 +33,8 @@ FROM ${BASE_IMAGE} AS libraries
 COPY --from=compile /out/libraries.txt /
 COPY deploy/image/make_root.sh /
 RUN /make_root.sh /libraries.txt /rootfs
+# Replaces Debian's libicudata with a smaller copy.
+COPY --from=compile /out/icu/ /rootfs/
 
 FROM ${BASE_IMAGE} AS postgres-server
 # JIT compilation is off, so LLVM is deleted: it is a third of the image.

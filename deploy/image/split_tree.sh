@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # split_tree.sh OUT: prepares the installed tree OUT/programs for the layers of the image. Moves the
-# model to OUT/model, adds licences, and lists the shared libraries in OUT/libraries.txt.
+# model to OUT/model, adds licences, lists the shared libraries in OUT/libraries.txt, and writes the
+# reduced ICU data to OUT/icu.
 set -euo pipefail
 
 readonly OUT=$1
@@ -32,5 +33,6 @@ copy_licences() {
 }
 
 list_libraries >"$OUT/libraries.txt"
+"$SOURCE/deploy/image/trim_icu_data.sh" "$OUT/icu"
 copy_licences
 mv "$OUT/programs/usr/share/bookstore/model" "$OUT/model"

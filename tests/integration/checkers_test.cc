@@ -10,9 +10,9 @@
 #include <sstream>
 #include <thread>
 
+#include "eventually.h"
 #include "http/client.h"
 #include "platform/os/ports.h"
-#include "eventually.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {

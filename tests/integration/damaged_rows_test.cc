@@ -6,8 +6,8 @@
 #include "cli/audit/audit.h"
 #include "cli/recovery/reconcile_procedure.h"
 #include "contracts/methods.h"
-#include "postgres/decode.h"
 #include "eventually.h"
+#include "postgres/decode.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {

@@ -1,11 +1,13 @@
 #include "causality/vector_clock.h"
 
 #include <endian.h>
+
+#include <algorithm>
 #include <bit>
+#include <compare>
 #include <cstring>
 #include <utility>
-#include <algorithm>
-#include <compare>
+
 #include "base/bytes.h"
 
 namespace bookstore::causality {

@@ -1,10 +1,12 @@
 #include "causality/vector_clock.h"
 
 #include <gtest/gtest.h>
+
 #include <algorithm>
 #include <array>
 #include <string>
 #include <vector>
+
 #include "base/random.h"
 
 namespace bookstore::causality {
@@ -66,7 +68,6 @@ TEST(HostName, RejectsNonCanonicalWireForm) {
   EXPECT_FALSE(host.read(kUnknownCode, "-1")) << "unknown service code";
   EXPECT_TRUE(host.read(kNoService, "fraught"));
 }
-
 
 TEST(VectorClock, AbsentHostCountsAsZero) {
   VectorClock a, b;

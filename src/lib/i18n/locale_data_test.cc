@@ -22,5 +22,12 @@ TEST(LocaleData, FoldingKeepsInvalidUtf8Distinct) {
   EXPECT_NE(fold_case_and_accents("en\xff"), "en");
 }
 
+TEST(LocaleData, OffsetOfAZoneIsItsSmallestAtTheGivenTimes) {
+  const int64_t january_and_july_2026_ms[] = {1'767'225'600'000, 1'782'864'000'000};
+  auto offsets = utc_offsets_minutes(january_and_july_2026_ms);
+  EXPECT_EQ(offsets["DE"], std::set{60});
+  EXPECT_EQ(offsets["PT"], (std::set{-60, 0}));
+}
+
 }  // namespace
 }  // namespace bookstore::i18n

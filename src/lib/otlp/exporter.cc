@@ -1,13 +1,15 @@
 #include "otlp/exporter.h"
 
-#include "absl/strings/str_cat.h"
 #include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <iterator>
 #include <vector>
+
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
 #include "base/backoff.h"
 #include "base/status.h"
 #include "bookstore/otlp/v1/otlp.pb.h"

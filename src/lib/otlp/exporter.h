@@ -1,16 +1,17 @@
 #pragma once
 
-#include <functional>
-#include <string>
-#include "absl/status/statusor.h"
-#include "http/user_agent.h"
-#include "otlp/config.h"
 #include <atomic>
 #include <deque>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <mutex>
+#include <string>
+
+#include "absl/status/statusor.h"
 #include "base/concurrency/periodic_task.h"
+#include "http/user_agent.h"
+#include "otlp/config.h"
 #include "telemetry/metrics.h"
 #include "telemetry/span.h"
 

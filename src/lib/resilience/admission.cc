@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+
 #include "base/check.h"
 
 namespace bookstore::resilience {

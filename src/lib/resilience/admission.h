@@ -1,12 +1,13 @@
 #pragma once
 
-#include <cstdint>
-#include "base/clock.h"
 #include <algorithm>
+#include <cstdint>
 #include <deque>
 #include <optional>
 #include <utility>
 #include <vector>
+
+#include "base/clock.h"
 
 namespace bookstore::resilience {
 

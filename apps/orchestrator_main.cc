@@ -4,12 +4,11 @@
 
 #include "base/installation.h"
 #include "catalogue/import/samples.h"
-#include "catalogue/tables/sample_table.h"
+#include "catalogue/tables/table_source.h"
 #include "configuration/option_table.h"
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
 #include "http/server.h"
-#include "keys/key_ring.h"
 #include "keys/platform_key.h"
 #include "orchestrator/admin_api/import_route.h"
 #include "orchestrator/admin_api/outbox/mail_composer.h"
@@ -27,7 +26,7 @@
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
 #include "process/database_options.h"
-#include "process/key_watch.h"
+#include "process/file_watch.h"
 #include "process/process.h"
 #include "telemetry/log.h"
 

@@ -5,7 +5,7 @@
 #include "configuration/option_table.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
-#include "process/checker_options.h"
+#include "process/clock_host.h"
 #include "process/database_options.h"
 #include "process/process.h"
 #include "rpc/clean_up.h"

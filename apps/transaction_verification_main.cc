@@ -4,7 +4,7 @@
 
 #include "checkers/order_registry.h"
 #include "configuration/option_table.h"
-#include "process/checker_options.h"
+#include "process/clock_host.h"
 #include "process/process.h"
 #include "rpc/clean_up.h"
 #include "rpc/server.h"

@@ -6,7 +6,7 @@
 build_web() {
   local pages=$ROOT/build/web work=$ROOT/build/web-work
   needs_rebuild "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/common/validation/*.inc \
-    "$ROOT/src/common/money/currency.cc" || return 0
+    "$ROOT/src/common/money/money.cc" || return 0
   log "building the web pages"
   rm -rf -- "$pages.part" "$work/tables"
   mkdir -p -- "$work/tables"

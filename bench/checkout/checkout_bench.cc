@@ -18,7 +18,7 @@
 #include "catalogue/store.h"
 #include "cli/demo/demo.h"
 #include "json/json.h"
-#include "orders/id_bound.h"
+#include "orders/order.h"
 #include "platform/os/ports.h"
 #include "platform/platform.h"
 

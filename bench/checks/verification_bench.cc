@@ -21,7 +21,6 @@
 #include "terminal/console.h"
 #include "validation/address.h"
 #include "validation/card.h"
-#include "validation/customer.h"
 
 namespace bookstore::bench {
 namespace {

@@ -17,7 +17,7 @@
 #include "checkers/order_registry.h"
 #include "ids/ids.h"
 #include "json/json.h"
-#include "rpc/order_metadata.h"
+#include "rpc/wire.h"
 
 namespace bookstore::bench {
 namespace {

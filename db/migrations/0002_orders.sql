@@ -597,7 +597,7 @@ CREATE VIEW orders.published_retention_clock AS
 
 -- Conditions that several statements share.
 
--- True if `until` is further away than the longest lease (orders/lease.h), which means that the clock
+-- True if `until` is further away than the longest lease (orders/store.h), which means that the clock
 -- was set back. The planner inlines the lease functions, so they can use indexes.
 CREATE FUNCTION orders.lease_is_stranded(until timestamptz) RETURNS boolean LANGUAGE sql STABLE AS $$
   SELECT until > now() + interval '1 minute'

@@ -10,7 +10,6 @@
 #include "expect.h"
 #include "validation/address.h"
 #include "validation/country.h"
-#include "validation/customer.h"
 #include "validation/postal_code.h"
 
 using namespace bookstore::validation;

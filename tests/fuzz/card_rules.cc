@@ -7,7 +7,6 @@
 
 #include "expect.h"
 #include "validation/card.h"
-#include "validation/card_brand.h"
 
 namespace {
 

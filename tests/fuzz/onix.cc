@@ -4,7 +4,7 @@
 #include <sstream>
 #include <string>
 
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "catalogue/onix/onix_source.h"
 #include "expect.h"
 

@@ -2,7 +2,6 @@
 
 #include "base/status.h"
 #include "checkout/validation/step_messages.h"
-#include "orders/lease.h"
 #include "orders/store.h"
 
 namespace bookstore::history {

@@ -9,7 +9,7 @@ namespace bookstore::models {
 // existing key means (orders/key_decision.h) and which reasons free a key, and runs the submission
 // (executor_client/submission.h) and projection protocols. Modelled by hand are the compare-and-set
 // statements of orders/store.cc and the sequence of steps in checkout/checkout.cc, checkout/payment
-// and checkout/submission/lease_recovery.cc. Each transition makes at most one durable write, and a
+// and checkout/submission/submit.cc. Each transition makes at most one durable write, and a
 // process may crash before or after it.
 class Orchestrators {
  public:

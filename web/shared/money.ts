@@ -1,5 +1,5 @@
 // Formats amounts of money. The number of decimals comes from the server's ISO 4217 table
-// (src/common/money/currency.cc). Intl's own number is a display convention that differs from ISO 4217 for HUF,
+// (src/common/money/money.cc). Intl's own number is a display convention that differs from ISO 4217 for HUF,
 // RSD, IQD and others, and between browsers.
 import type { Schema } from './schema';
 import DECIMALS from 'tables/currencies.json';

@@ -15,7 +15,7 @@
 #include "http/forwarding_exchange.h"
 #include "json/encode.h"
 #include "keys/customer_token.h"
-#include "operators/token.h"
+#include "operators/authenticator.h"
 #include "postgres/pool.h"
 
 // What a route's handler receives and returns. A handler takes a Call& and returns one of:

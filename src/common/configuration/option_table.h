@@ -1,7 +1,9 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "process/options.h"
 
@@ -74,5 +76,11 @@ process::Options options_of(Programs program);
 
 // Returns what process::Process needs to run one service. Reads the environment.
 process::Program program_of(Programs service);
+
+// Returns the names of the BOOKSTORE_* variables in `environment`, which has the form of
+// environ(7), that no program, script or test of the project reads and that Kubernetes has not
+// injected. The options of all services count as known, because services often share an
+// environment.
+std::vector<std::string> unknown_variables(const char* const* environment);
 
 }  // namespace bookstore::configuration

@@ -16,7 +16,7 @@ file(READ "${policy}" BOOKSTORE_FAILURE_POLICY)
 configure_file(built_in_policy.cc.in built_in_policy.cc @ONLY)
 
 bookstore_library(NAME failure_policy_file LAYER 2
-  HDRS built_in_policy.h policy_file.h
+  HDRS policy_file.h
   SRCS policy_file.cc "${CMAKE_CURRENT_BINARY_DIR}/built_in_policy.cc"
   DEPS base json failure_policy
   EXTERNAL absl)

@@ -11,7 +11,6 @@
 #include "base/check.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "failure_policy/built_in_policy.h"
 #include "json/field.h"
 
 namespace bookstore::failure_policy {

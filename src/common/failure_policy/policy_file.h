@@ -29,4 +29,8 @@ std::optional<resilience::CircuitBreaker::Mode> mode_from_text(std::string_view 
 // Returns the policy in the file format, with all defaults written out.
 json::Object to_json(const FailurePolicy& policy);
 
+// Returns the default failure policy (deadlines, retries, circuit breakers and fallbacks for calls
+// between services): the contents of data/failure_policy.json as embedded at build time.
+std::string_view built_in_policy_text();
+
 }  // namespace bookstore::failure_policy

@@ -5,7 +5,6 @@
 #include <fstream>
 
 #include "base/status.h"
-#include "failure_policy/built_in_policy.h"
 
 namespace bookstore::failure_policy {
 namespace {

@@ -1,7 +1,7 @@
 bookstore_library(NAME keys LAYER 1
-  HDRS customer_token.h key_ring.h platform_key.h
-  SRCS customer_token.cc key_ring.cc platform_key.cc
+  HDRS customer_token.h platform_key.h
+  SRCS customer_token.cc platform_key.cc
   DEPS base crypto ids)
 
 bookstore_test(NAME keys_test LABELS fast pure DEPS keys EXTERNAL rapidcheck
-  SRCS customer_token_test.cc key_ring_test.cc platform_key_test.cc)
+  SRCS customer_token_test.cc platform_key_test.cc)

@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "ids/ids.h"
-#include "keys/key_ring.h"
+#include "keys/platform_key.h"
 
 namespace bookstore::keys {
 

@@ -1,5 +1,7 @@
 #include "keys/platform_key.h"
 
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,9 +12,11 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
+#include "crypto/hash.h"
 #include "crypto/secret.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/fakes/base/fake_clock.h"
 
 namespace bookstore::keys {
 namespace {
@@ -111,6 +115,102 @@ TEST(DeriveKey, KeysAreDeterministicAndDifferByPurpose) {
   EXPECT_NE(derive_key(platform, "vault").reveal(), derive_key(platform, "fingerprint").reveal());
   EXPECT_NE(key_check_value(PlatformKey(platform)), key_check_value(PlatformKey(other)));
   EXPECT_EQ(key_check_value(PlatformKey(platform)).size(), 64u);
+}
+
+constexpr base::DurationMs kActivationDelayMs = 5'000;
+
+crypto::Secret filled_key(char fill) {
+  return crypto::Secret(std::string(kPlatformKeySize, fill));
+}
+
+class KeyRingTest : public ::testing::Test {
+ protected:
+  // Returns the key as another process reads it from the file.
+  PlatformKey reloaded() const { return PlatformKey::parse(file_.to_text().reveal()).value(); }
+  void rotate() {
+    ASSERT_TRUE(file_.add_version(filled_key('2'), clock_.wall_ms() + kActivationDelayMs).ok());
+    ASSERT_TRUE(ring_.replace(reloaded()).ok());
+  }
+  void rotate_and_retire() {
+    rotate();
+    clock_.advance(kActivationDelayMs);
+    ASSERT_TRUE(file_.retire(1, clock_.wall_ms()).ok());
+    ASSERT_TRUE(ring_.replace(reloaded()).ok());
+  }
+
+  base::FakeClock clock_;
+  PlatformKey file_{filled_key('1')};
+  KeyRing ring_{PlatformKey(filled_key('1')), clock_};
+};
+
+TEST_F(KeyRingTest, NewVersionVerifiesAtOnceAndSignsAfterItsDelay) {
+  const std::string old_token = ring_.sign("token", "ada");
+  const std::string old_hmac = ring_.hmac("card", "4242");
+  rotate();
+  EXPECT_EQ(ring_.sign("token", "ada"), old_token);
+  const base::FakeClock ahead(clock_.wall_ms() + kActivationDelayMs);
+  const std::string new_token = KeyRing(reloaded(), ahead).sign("token", "ada");
+  EXPECT_THAT(new_token, testing::StartsWith("v2.ada."));
+  EXPECT_EQ(ring_.verify("token", new_token), "ada");
+  clock_.advance(kActivationDelayMs);
+  EXPECT_EQ(ring_.sign("token", "ada"), new_token);
+  EXPECT_NE(ring_.hmac("card", "4242"), old_hmac);
+  EXPECT_EQ(ring_.verify("token", old_token), "ada");
+  EXPECT_EQ(ring_.verify("another purpose", new_token), std::nullopt);
+}
+
+TEST_F(KeyRingTest, RetiredVersionForgesNothingAndLeavesTheFile) {
+  const std::string old_token = ring_.sign("token", "ada");
+  rotate_and_retire();
+  EXPECT_EQ(ring_.verify("token", old_token), std::nullopt);
+  const crypto::Secret leaked = derive_key(filled_key('1'), "token");
+  EXPECT_EQ(ring_.verify("token",
+                         "v2.ada." + base::to_hex(crypto::hmac_sha256(leaked.reveal(), "v2.ada"))),
+            std::nullopt);
+  EXPECT_EQ(file_.to_text().reveal().find(base::to_hex(filled_key('1').reveal())),
+            std::string::npos);
+}
+
+// Existing databases hold hashes under keys that were derived directly from the one-line file.
+TEST_F(KeyRingTest, LookupKeysAndCheckValueSurviveRetirement) {
+  const crypto::Secret other_purpose = ring_.lookup_key("anything");
+  rotate_and_retire();
+  for (const char* purpose :
+       {"orders customer", "orders key scope", "orders idempotency key", "key check"}) {
+    EXPECT_EQ(ring_.lookup_key(purpose).reveal(), derive_key(filled_key('1'), purpose).reveal());
+  }
+  EXPECT_EQ(ring_.lookup_key("anything").reveal(), other_purpose.reveal());
+  EXPECT_NE(ring_.lookup_key("vault").reveal(), derive_key(filled_key('1'), "vault").reveal());
+  EXPECT_EQ(key_check_value(*ring_.current()), key_check_value(PlatformKey(filled_key('1'))));
+}
+
+TEST_F(KeyRingTest, KeyOfAnotherShopIsRefused) {
+  const std::string token = ring_.sign("token", "ada");
+  EXPECT_TRUE(absl::IsFailedPrecondition(ring_.replace(PlatformKey(filled_key('o')))));
+  EXPECT_EQ(ring_.verify("token", token), "ada");
+}
+
+TEST_F(KeyRingTest, OnlyVersionOlderThanSigningVersionCanBeRetired) {
+  rotate();
+  for (const uint32_t number : {1, 2, 3}) EXPECT_FALSE(file_.retire(number, clock_.wall_ms()).ok());
+  clock_.advance(kActivationDelayMs);
+  EXPECT_FALSE(file_.retire(2, clock_.wall_ms()).ok());
+  EXPECT_TRUE(file_.retire(1, clock_.wall_ms()).ok());
+  EXPECT_EQ(file_.signing_version(0).number, 2u) << "a slow clock still finds a version";
+}
+
+TEST_F(KeyRingTest, NumberOfVersionsIsLimited) {
+  while (file_.versions().size() < kKeyVersionsMax)
+    ASSERT_TRUE(file_.add_version(filled_key('n'), 0).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(file_.add_version(filled_key('n'), 0)));
+  EXPECT_EQ(reloaded().versions().size(), kKeyVersionsMax);
+}
+
+TEST_F(KeyRingTest, TruncatedFileIsRejected) {
+  rotate();
+  const crypto::Secret text = file_.to_text();
+  for (size_t size = 0; size + 1 < text.size(); ++size)
+    EXPECT_FALSE(PlatformKey::parse(text.reveal().substr(0, size)).has_value()) << size;
 }
 
 }  // namespace

@@ -3,10 +3,15 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/describe.h"
 
 namespace bookstore::money {
+
+// Returns the number of decimal places of an uppercase ISO 4217 currency code: 2 for EUR, 0 for
+// JPY, 3 for KWD. Returns nullopt if `code` is not a currency in circulation.
+std::optional<int> currency_decimals(std::string_view code);
 
 // An amount of money as an integer number of minor units (such as cents) of an ISO 4217 currency.
 struct Money {

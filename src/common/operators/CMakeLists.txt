@@ -1,11 +1,11 @@
 # operators_core (no I/O): tokens, scopes and console sessions.
 # operators: their tables and the audit log in PostgreSQL.
 bookstore_library(NAME operators_core LAYER 2
-  HDRS authenticator.h token.h SRCS authenticator.cc token.cc
+  HDRS authenticator.h SRCS authenticator.cc
   DEPS base crypto keys EXTERNAL absl)
 
 bookstore_library(NAME operators LAYER 3
-  HDRS access.h audit_log.h token_store.h SRCS access.cc audit_log.cc token_store.cc
+  HDRS access.h audit_log.h SRCS access.cc audit_log.cc
   DEPS base crypto json operators_core postgres telemetry EXTERNAL absl threads)
 
 bookstore_test(NAME operators_test LABELS fast database DEPS operators postgres_test_database

@@ -3,10 +3,13 @@
 #include <atomic>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "base/concurrency/batch_writer.h"
 #include "base/concurrency/periodic_task.h"
+#include "base/deadline.h"
 #include "base/random.h"
 #include "crypto/secret.h"
 #include "operators/audit_log.h"
@@ -14,6 +17,24 @@
 #include "postgres/pool.h"
 
 namespace bookstore::operators {
+
+// Maximum number of unrevoked tokens. Every orchestrator reads them once per second.
+inline constexpr int64_t kTokensMax = 500;
+
+// The two changes below are atomic with their audit entries, in which `actor` is recorded.
+
+// Stores the name, hash, scopes and expiry of `token`. Returns ALREADY_EXISTS if an unrevoked token
+// has the name, and RESOURCE_EXHAUSTED if there are kTokensMax.
+absl::Status create_token(postgres::Pool& pool, const Token& token, const std::string& actor,
+                          base::Deadline deadline);
+// Returns NOT_FOUND unless an unrevoked token has the name.
+absl::Status revoke_token(postgres::Pool& pool, const std::string& name, const std::string& actor,
+                          base::Deadline deadline);
+
+enum class Revoked { kOmit, kInclude };
+// Returns the tokens, oldest first.
+absl::StatusOr<std::vector<Token>> list_tokens(postgres::Connection& connection, Revoked revoked,
+                                               base::Deadline deadline);
 
 // An orchestrator's view of the schema `operators`. Requests only touch memory. A background thread
 // reads the tokens and ended sessions, and writes sign-outs and audit entries. During a database

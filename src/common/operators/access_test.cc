@@ -4,7 +4,6 @@
 
 #include "base/bytes.h"
 #include "crypto/hash.h"
-#include "operators/token_store.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::operators {

@@ -5,6 +5,6 @@ bookstore_library(NAME participant_core LAYER 2
   EXTERNAL absl)
 
 bookstore_library(NAME participant LAYER 3
-  HDRS batch_spans.h cluster_check.h service.h
-  SRCS batch_spans.cc cluster_check.cc service.cc
+  HDRS service.h
+  SRCS service.cc
   DEPS base causality contracts participant_core rpc telemetry)

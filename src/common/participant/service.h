@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -9,12 +10,42 @@
 #include "absl/status/statusor.h"
 #include "base/status.h"
 #include "contracts/methods.h"
-#include "participant/batch_spans.h"
 #include "participant/result.h"
 #include "rpc/server.h"
 #include "telemetry/metrics.h"
+#include "telemetry/span.h"
 
 namespace bookstore::participant {
+
+// The spans of one Prepare, Commit or Abort call, on the coordinator's or the participant's side.
+// The orders of a batch belong to different traces, so each order gets its own span for the call.
+// Not thread-safe.
+class BatchSpans {
+ public:
+  // `method` is a constant from contracts/methods.h, and `request` its request.
+  BatchSpans(telemetry::SpanKind kind, const auto& method, const auto& request) : kind_(kind) {
+    const std::string name = std::string(method.service) + "/" + method.name;
+    for (const auto& order : request.orders())
+      start(name, order.order_id(), order.traceparent(), request.fence(), request.orders_size());
+  }
+
+  // Returns the parent for further work on an order, or an empty string if there is none.
+  std::string traceparent(std::string_view order_id) const;
+  // Records each order's result and ends the spans.
+  void end(const absl::StatusOr<contracts::common::ParticipantReply>& reply);
+
+ private:
+  void start(const std::string& name, const std::string& order_id, const std::string& parent,
+             uint64_t term, int batch_size);
+
+  const telemetry::SpanKind kind_;
+  std::vector<std::pair<std::string, telemetry::Span>> spans_;  // With their order ids.
+};
+
+// Returns true, and logs a rate-limited error, if a call from the executor cluster `caller` must be
+// rejected. `accepted` is the column cluster_id of the participant's locked fence row; an empty
+// value accepts every caller. Thread-safe.
+bool is_foreign_cluster(std::string_view accepted, std::string_view caller);
 
 // gRPC handlers shared by inventory and payment, the participants in an order's two-phase commit.
 

@@ -19,8 +19,8 @@ add_custom_command(OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/version.cc"
 bookstore_library(NAME process_core LAYER 1 HDRS options.h SRCS options.cc DEPS base EXTERNAL absl)
 
 bookstore_library(NAME process LAYER 3
-  HDRS checker_options.h clock_host.h command_line.h database_options.h file_watch.h health_routes.h key_watch.h policy_options.h process.h readiness.h service_manager.h transport_options.h version.h
-  SRCS clock_host.cc command_line.cc file_watch.cc health_routes.cc key_watch.cc policy_options.cc process.cc readiness.cc service_manager.cc transport_options.cc
+  HDRS clock_host.h command_line.h database_options.h file_watch.h health_routes.h policy_options.h process.h readiness.h transport_options.h version.h
+  SRCS clock_host.cc command_line.cc file_watch.cc health_routes.cc policy_options.cc process.cc readiness.cc transport_options.cc
        "${CMAKE_CURRENT_BINARY_DIR}/version.cc"
   DEPS base causality checkers contracts crypto failure_policy failure_policy_file http json otlp postgres
        process_core resilience rpc telemetry

@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "contracts/callers.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::rpc {

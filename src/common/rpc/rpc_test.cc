@@ -12,8 +12,8 @@
 #include <latch>
 
 #include "contracts/methods.h"
+#include "rpc/call_context.h"
 #include "rpc/client.h"
-#include "rpc/error_detail.h"
 #include "rpc/server.h"
 #include "rpc/tsan_annotations.h"
 #include "telemetry/trace.h"

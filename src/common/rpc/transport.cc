@@ -1,13 +1,16 @@
 #include "rpc/transport.h"
 
+#include <grpc/support/log.h>
 #include <grpcpp/security/credentials.h>
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_credentials_options.h>
 
+#include <cstdlib>
 #include <mutex>
 
 #include "absl/strings/str_cat.h"
+#include "absl/synchronization/mutex.h"
 #include "base/ip_address.h"
 #include "base/status.h"
 
@@ -95,6 +98,17 @@ std::shared_ptr<grpc::ChannelCredentials> Transport::for_channel() const {
 
 std::shared_ptr<grpc::ServerCredentials> Transport::for_server() const {
   return encrypted() ? server_ : grpc::InsecureServerCredentials();
+}
+
+void silence_grpc_log() {
+  static const bool done = [] {
+    // Debian builds absl with deadlock detection enabled. On gRPC's internal locks it costs 2% of a
+    // checkout's total CPU time.
+    absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
+    if (std::getenv("GRPC_VERBOSITY") == nullptr) gpr_set_log_function([](gpr_log_func_args*) {});
+    return true;
+  }();
+  (void)done;
 }
 
 }  // namespace bookstore::rpc

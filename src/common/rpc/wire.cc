@@ -5,10 +5,12 @@
 #include <cstring>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
 #include "base/check.h"
 #include "base/status.h"
 #include "bookstore/common/v1/common.pb.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "rpc/tsan_annotations.h"
 
 namespace bookstore::rpc {
@@ -100,6 +102,32 @@ bool from_buffer(const grpc::ByteBuffer& buffer, google::protobuf::MessageLite* 
   const bool parsed = parse(slices, message);
   for (const grpc::Slice& slice : slices) zero(slice);
   return parsed;
+}
+
+std::string encode_order(const OrderMetadata& order) {
+  // This runs for every call, so the result is built with a single concatenation.
+  base::ByteWriter length, epoch;
+  length.varint(order.order_id.size());
+  epoch.varint(order.epoch.attempt);
+  epoch.varint(order.epoch.restart);
+  return absl::StrCat(length.bytes(), order.order_id, epoch.bytes(), order.clock.encode());
+}
+
+std::optional<OrderMetadata> decode_order(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  std::optional<OrderMetadata> order(std::in_place);
+  order->order_id = reader.string();
+  order->epoch.attempt = static_cast<uint32_t>(reader.varint());
+  order->epoch.restart = static_cast<uint32_t>(reader.varint());
+  const auto clock = causality::VectorClock::decode(reader.raw(reader.remaining()));
+  if (!reader.ok() || !clock || order->order_id.empty()) return {};
+  order->clock = *clock;
+  return order;
+}
+
+std::string encode_reply_clock(const causality::VectorClock& clock,
+                               const causality::VectorClock& incoming) {
+  return clock.delta_since(incoming).encode();
 }
 
 }  // namespace bookstore::rpc

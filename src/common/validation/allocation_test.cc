@@ -7,7 +7,6 @@
 
 #include "validation/address.h"
 #include "validation/card.h"
-#include "validation/customer.h"
 
 namespace {
 std::atomic<size_t> allocations{0};

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "base/check.h"
-#include "validation/postal_pattern.h"
+#include "validation/postal_code.h"
 #include "validation/text.h"
 
 namespace bookstore::validation {

@@ -5,9 +5,21 @@
 
 #include "validation/country.h"
 #include "validation/field_error.h"
-#include "validation/postal_pattern.h"
 
 namespace bookstore::validation {
+
+// Matches the postal code patterns of the address rules (country.h) with RE2, ignoring case. Values
+// are normalised codes (see below); those longer than kPostalCodeBytesMax never match. Each
+// pattern is compiled on first use and kept, so it must come from our tables. A malformed pattern
+// fails a CHECK. Thread-safe.
+
+inline constexpr size_t kPostalCodeBytesMax = 16;
+
+// Returns true if the whole of `value` matches.
+bool matches_postal_pattern(std::string_view pattern, std::string_view value);
+
+// Returns true if a prefix of `value` matches.
+bool begins_with_postal_pattern(std::string_view pattern, std::string_view value);
 
 // A postal code or country code normalised to upper-case ASCII letters and digits, for matching
 // against the per-country address rules (country.h). Removes spaces, hyphens, dots and a leading

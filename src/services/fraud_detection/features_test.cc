@@ -5,7 +5,7 @@
 #include <set>
 
 #include "fraud_detection/tables.h"
-#include "money/currency.h"
+#include "money/money.h"
 #include "tests/fakes/fraud_detection/test_orders.h"
 
 namespace bookstore::fraud_detection {

@@ -4,7 +4,7 @@
 #include "base/status.h"
 #include "fraud_detection/built_in_rules.h"
 #include "fraud_detection/learning/scorer_file.h"
-#include "money/currency.h"
+#include "money/money.h"
 
 namespace bookstore::fraud_detection {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "base/status.h"
 #include "fraud_detection/assessment.h"
-#include "rpc/error_detail.h"
-#include "rpc/order_key.h"
+#include "rpc/call_context.h"
+#include "rpc/clean_up.h"
 #include "telemetry/log.h"
 
 namespace bookstore::fraud_detection {

@@ -10,8 +10,8 @@
 #include "checkers/order_registry.h"
 #include "crypto/hash.h"
 #include "fraud_detection/rules_file.h"
+#include "rpc/call_context.h"
 #include "rpc/client.h"
-#include "rpc/error_detail.h"
 #include "tests/fakes/base/fake_clock.h"
 
 namespace bookstore::fraud_detection {

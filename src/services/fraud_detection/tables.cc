@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "i18n/locale_data.h"
-#include "money/currency.h"
+#include "money/money.h"
 
 namespace bookstore::fraud_detection {
 namespace {

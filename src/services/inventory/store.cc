@@ -9,7 +9,7 @@
 #include "base/status.h"
 #include "crash/crash_point.h"
 #include "ids/ids.h"
-#include "participant/cluster_check.h"
+#include "participant/service.h"
 #include "postgres/decode.h"
 
 namespace bookstore::inventory {

@@ -9,7 +9,7 @@
 #include "orchestrator/orders_api/order_change_listener.h"
 #include "orchestrator/orders_api/subscription_registry.h"
 #include "orchestrator/route_context.h"
-#include "orders/history_writer.h"
+#include "orders/history.h"
 #include "telemetry/metrics.h"
 
 namespace bookstore::orchestrator {

@@ -12,7 +12,7 @@
 #include "base/concurrency/periodic_task.h"
 #include "checkout/submission/clock_jump_guard.h"
 #include "orders/personal_data.h"
-#include "outbox/retention.h"
+#include "outbox/store.h"
 #include "process/options.h"
 #include "telemetry/metrics.h"
 

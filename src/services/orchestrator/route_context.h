@@ -30,7 +30,7 @@
 #include "postgres/pool.h"
 #include "process/options.h"
 #include "rpc/client.h"
-#include "shop/settings/active_settings.h"
+#include "shop/settings/settings.h"
 
 namespace bookstore::orchestrator {
 

@@ -35,7 +35,7 @@ struct TokeniseResponse {
 struct PaymentMethod {
   // The id to charge. It differs from the requested one for a test alias such as pm_card_visa.
   std::string id;
-  std::string brand;  // As named by validation/card_brand.h.
+  std::string brand;  // As named by validation/card.h.
   std::string last4;
   uint32_t expiry_month = 0;
   uint32_t expiry_year = 0;
@@ -61,7 +61,7 @@ struct PaymentIntent {
   int64_t received_minor = 0;
   int64_t refunded_minor = 0;
   std::string payment_method_id;  // Empty in kRequiresPaymentMethod.
-  // In the vocabulary of orders/cards/declines.h. Empty if no confirmation has failed.
+  // In the vocabulary of orders/cards/card_budget.h. Empty if no confirmation has failed.
   std::string decline_code;
   std::string client_secret;  // Lets a browser confirm the intent. Never store or log it.
 };

@@ -3,7 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
-#include "participant/cluster_check.h"
+#include "participant/service.h"
 #include "postgres/decode.h"
 
 namespace bookstore::payment {

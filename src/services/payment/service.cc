@@ -9,7 +9,7 @@
 #include "contracts/methods.h"
 #include "crypto/secret.h"
 #include "participant/service.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 
 namespace bookstore::payment {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "contracts/methods.h"
 #include "gmock/gmock.h"
+#include "rpc/call_context.h"
 #include "rpc/client.h"
-#include "rpc/error_detail.h"
 #include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/payment/tokenise_contract.h"
 

@@ -12,7 +12,7 @@
 #include "base/status.h"
 #include "postgres/decode.h"
 #include "postgres/pool.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "suggestions/ranking/audience.h"
 #include "suggestions/ranking/ranking.h"
 #include "suggestions/ranking/similar.h"

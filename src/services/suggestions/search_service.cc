@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/status.h"
 #include "catalogue/book_names.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::suggestions {

@@ -5,8 +5,8 @@
 
 #include "base/status.h"
 #include "ids/ids.h"
-#include "rpc/error_detail.h"
-#include "rpc/order_key.h"
+#include "rpc/call_context.h"
+#include "rpc/clean_up.h"
 #include "suggestions/ranking/reason.h"
 
 namespace bookstore::suggestions {

@@ -9,8 +9,8 @@
 
 #include "base/random.h"
 #include "checkers/order_registry.h"
+#include "rpc/call_context.h"
 #include "rpc/client.h"
-#include "rpc/error_detail.h"
 #include "suggestions/search_service.h"
 #include "suggestions/vectors/book_text.h"
 #include "tests/fakes/suggestions/test_catalogue.h"

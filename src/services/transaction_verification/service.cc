@@ -4,10 +4,9 @@
 
 #include <utility>
 
-#include "rpc/order_key.h"
+#include "rpc/clean_up.h"
 #include "validation/address.h"
 #include "validation/card.h"
-#include "validation/customer.h"
 
 namespace bookstore::transaction_verification {
 namespace {

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/order_registry.h"
+#include "rpc/call_context.h"
 #include "rpc/client.h"
-#include "rpc/error_detail.h"
 #include "tests/fakes/base/fake_clock.h"
 
 namespace bookstore::transaction_verification {

@@ -11,7 +11,7 @@
 #include <map>
 
 #include "base/status.h"
-#include "configuration/environment.h"
+#include "configuration/option_table.h"
 #include "postgres/connect.h"
 #include "process/options.h"
 

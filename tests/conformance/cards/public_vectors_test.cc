@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "validation/card.h"
-#include "validation/card_brand.h"
 #include "validation/country.h"
 #include "validation/postal_code.h"
 

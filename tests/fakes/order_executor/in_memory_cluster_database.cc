@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "cluster_record/closure.h"
+#include "cluster_record/cluster_record.h"
 
 namespace bookstore::order_executor {
 namespace {

@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "base/random.h"
-#include "cluster_record/cluster_id.h"
 #include "cluster_record/cluster_record.h"
 
 namespace bookstore::order_executor {

@@ -9,8 +9,7 @@
 
 #include "base/ip_address.h"
 #include "rpc/caller.h"
-#include "rpc/connection/keepalive.h"
-#include "rpc/grpc_logging.h"
+#include "rpc/transport.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::rpc {

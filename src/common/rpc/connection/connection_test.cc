@@ -17,7 +17,7 @@
 
 #include "contracts/methods.h"
 #include "rpc/client.h"
-#include "rpc/connection/keepalive.h"
+#include "rpc/connection/channel.h"
 #include "rpc/health.h"
 #include "rpc/server.h"
 #include "tests/fakes/telemetry/captured_log.h"

@@ -16,7 +16,7 @@
 #include <system_error>
 
 #include "absl/strings/str_cat.h"
-#include "rpc/connection/keepalive.h"
+#include "rpc/connection/channel.h"
 
 namespace bookstore::rpc {
 namespace {

@@ -12,7 +12,7 @@
 #include "fraud_detection/store/labels.h"
 #include "fraud_detection/store/lists.h"
 #include "ids/ids.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 
 namespace bookstore::fraud_detection {
 namespace {

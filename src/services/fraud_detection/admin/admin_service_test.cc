@@ -11,8 +11,8 @@
 #include "fraud_detection/service.h"
 #include "fraud_detection/store/lists.h"
 #include "ids/ids.h"
+#include "rpc/call_context.h"
 #include "rpc/client.h"
-#include "rpc/error_detail.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::fraud_detection {

@@ -9,7 +9,7 @@
 #include "base/ip_address.h"
 #include "base/status.h"
 #include "fraud_detection/tables.h"
-#include "money/currency.h"
+#include "money/money.h"
 
 namespace bookstore::fraud_detection {
 

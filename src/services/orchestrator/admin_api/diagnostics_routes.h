@@ -5,7 +5,7 @@
 #include "orchestrator/admin_api/leader_history.h"
 #include "orchestrator/admin_api/log_search.h"
 #include "orchestrator/route_context.h"
-#include "orders/history_rows.h"
+#include "orders/history.h"
 #include "rpc/breaker_report.h"
 
 namespace bookstore::orchestrator {

@@ -7,7 +7,6 @@
 #include "base/status.h"
 #include "catalogue/files/export.h"
 #include "catalogue/files/import_file.h"
-#include "catalogue/files/report_json.h"
 #include "catalogue/price.h"
 #include "json/json.h"
 #include "orchestrator/admin_api/fraud/fraud_routes.h"

@@ -9,7 +9,7 @@
 #include "checkout/submission/review.h"
 #include "contracts/methods.h"
 #include "executor_client/cluster_report.h"
-#include "fulfilment/balance.h"
+#include "fulfilment/record.h"
 #include "json/json.h"
 #include "orchestrator/admin_api/action_request.h"
 #include "orchestrator/admin_api/fraud/fraud_routes.h"

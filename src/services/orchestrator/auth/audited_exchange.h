@@ -5,7 +5,7 @@
 
 #include "http/router.h"
 #include "operators/audit_log.h"
-#include "operators/token.h"
+#include "operators/authenticator.h"
 #include "orchestrator/auth/route_access.h"
 #include "orchestrator/route_context.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "operators/token.h"
+#include "operators/authenticator.h"
 
 namespace bookstore::orchestrator {
 namespace {

@@ -8,7 +8,6 @@
 #include "catalogue/book_names.h"
 #include "catalogue/search/keyword_search.h"
 #include "catalogue/search/rank_fusion.h"
-#include "catalogue/search/search_cursor.h"
 #include "catalogue/search/trade_numbers.h"
 #include "contracts/methods.h"
 #include "orchestrator/catalogue_api/book_page.h"

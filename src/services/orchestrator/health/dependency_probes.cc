@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "executor_client/cluster_report.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 
 namespace bookstore::orchestrator {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/text/utf8.h"
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "json/json.h"
 #include "orchestrator/middleware/openapi.h"
 #include "orchestrator/middleware/problems.h"

@@ -12,7 +12,7 @@
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/orders_api/pagination.h"
-#include "orders/cards/declines.h"
+#include "orders/cards/card_budget.h"
 #include "orders/customer_orders.h"
 
 namespace bookstore::orchestrator {

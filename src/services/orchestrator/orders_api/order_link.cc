@@ -6,7 +6,7 @@
 #include "orchestrator/admin_api/action_request.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orders/customer_orders.h"
-#include "outbox/order_link.h"
+#include "outbox/store.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::orchestrator {

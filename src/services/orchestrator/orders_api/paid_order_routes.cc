@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "fulfilment/balance.h"
+#include "fulfilment/record.h"
 #include "fulfilment/store.h"
 #include "json/json.h"
 #include "orchestrator/admin_api/action_request.h"

@@ -3,7 +3,7 @@
 #include "json/json.h"
 #include "orchestrator/admin_api/admin_router.h"
 #include "orchestrator/route_context.h"
-#include "orders/history_rows.h"
+#include "orders/history.h"
 
 namespace bookstore::orchestrator {
 

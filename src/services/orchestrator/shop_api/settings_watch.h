@@ -12,7 +12,7 @@
 #include "process/file_watch.h"
 #include "process/readiness.h"
 #include "shop/payment_provider.h"
-#include "shop/settings/active_settings.h"
+#include "shop/settings/settings.h"
 #include "telemetry/metrics.h"
 
 namespace bookstore::orchestrator {

@@ -1,6 +1,6 @@
 #include "orchestrator/shop_api/shop_route.h"
 
-#include "documents/receipt.h"
+#include "documents/documents.h"
 #include "json/json.h"
 #include "orchestrator/storefront/legal_page.h"
 #include "orchestrator/storefront/site_response.h"

@@ -1,7 +1,7 @@
 #include "orchestrator/storefront/sitemap_routes.h"
 
 #include "absl/strings/str_cat.h"
-#include "catalogue/revision_blocks.h"
+#include "catalogue/store.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/request_headers.h"
 #include "orchestrator/storefront/legal_page.h"

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "catalogue/revision_blocks.h"
+#include "catalogue/store.h"
 #include "orchestrator/limits/request_limits.h"
 #include "orchestrator/storefront/base_path.h"
 #include "orchestrator/storefront/page_routes.h"

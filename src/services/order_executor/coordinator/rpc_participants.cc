@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "causality/history.h"
 #include "contracts/methods.h"
-#include "participant/batch_spans.h"
+#include "participant/service.h"
 
 namespace bookstore::order_executor {
 namespace {

@@ -4,7 +4,6 @@
 #include <map>
 #include <vector>
 
-#include "cluster_record/closure.h"
 #include "cluster_record/cluster_record.h"
 #include "order_executor/state_machine/order_state_machine.h"
 

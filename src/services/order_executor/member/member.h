@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "cluster_record/closure.h"
 #include "cluster_record/cluster_record.h"
 #include "order_executor/member/identity.h"
 #include "order_executor/member/join.h"

@@ -3,7 +3,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "cluster_record/cluster_id.h"
+#include "cluster_record/cluster_record.h"
 #include "order_executor/member/first_state.h"
 #include "order_executor/member/member.h"
 

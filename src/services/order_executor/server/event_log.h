@@ -5,7 +5,7 @@
 
 #include "order_executor/server/node.h"
 #include "order_executor/server/projector.h"
-#include "orders/history_writer.h"
+#include "orders/history.h"
 
 namespace bookstore::order_executor {
 

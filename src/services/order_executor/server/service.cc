@@ -10,7 +10,7 @@
 #include "order_executor/state_machine/order_state_machine.h"
 #include "process/version.h"
 #include "rpc/breaker_wire.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "telemetry/span.h"
 #include "telemetry/trace.h"
 

@@ -6,8 +6,8 @@
 #include <future>
 
 #include "rpc/breaker_wire.h"
+#include "rpc/call_context.h"
 #include "rpc/client.h"
-#include "rpc/error_detail.h"
 #include "tests/fakes/order_executor/bootstrapped_disk.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
 

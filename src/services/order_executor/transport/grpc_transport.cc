@@ -6,7 +6,7 @@
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "order_executor/transport/peer_message.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "telemetry/log.h"
 
 namespace bookstore::order_executor {

@@ -20,7 +20,7 @@ constexpr auto kStatusNames = std::to_array<std::string_view>(
     {"requires_payment_method", "requires_confirmation", "requires_action", "processing",
      "requires_capture", "succeeded", "canceled"});
 
-// The brands that Stripe and validation/card_brand.h both know, by the same name.
+// The brands that Stripe and validation/card.h both know, by the same name.
 constexpr auto kKnownBrands = std::to_array<std::string_view>(
     {"amex", "diners", "discover", "jcb", "mastercard", "unionpay", "visa"});
 

@@ -62,7 +62,7 @@ absl::StatusOr<ReversalPage<ProviderDispute>> parse_dispute_page(std::string_vie
 // and is safe to log.
 struct ApiError {
   std::string code;          // Stripe's code, or else its error type.
-  std::string decline_code;  // In the vocabulary of orders/cards/declines.h. Never empty.
+  std::string decline_code;  // In the vocabulary of orders/cards/card_budget.h. Never empty.
   std::string parameter;
 };
 // Returns nullopt if `body` is no such object, like the error page of a proxy.

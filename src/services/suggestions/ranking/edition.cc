@@ -7,7 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/text/utf8.h"
-#include "catalogue/search/number_words.h"
+#include "catalogue/search/text_match.h"
 #include "embedding/tokenizer/unicode.h"
 
 namespace bookstore::suggestions {

@@ -1,14 +1,14 @@
 # catalogue_core (no I/O): book model, CSV and request parsing, query planning, rank fusion.
 # catalogue (PostgreSQL): book store, import, keyword search, facet counts.
 bookstore_library(NAME catalogue_core LAYER 1
-  HDRS book.h book_names.h import/book_validation.h import/book_row.h import/book_source.h import/import_report.h import/offer_match.h search/browse_request.h search/filters.h search/rank_fusion.h isbn.h import/book_merge.h language.h search/number_words.h price.h import/printable.h search/search_cursor.h search/spelling.h import/text_encoding.h search/text_match.h series.h search/series_match.h search/trade_numbers.h
-  SRCS search/browse_request.cc search/rank_fusion.cc isbn.cc import/book_merge.cc import/offer_match.cc import/book_validation.cc language.cc search/number_words.cc price.cc import/printable.cc search/search_cursor.cc search/spelling.cc import/text_encoding.cc search/text_match.cc series.cc search/series_match.cc search/trade_numbers.cc
+  HDRS book.h book_names.h import/book_validation.h import/book_row.h import/book_source.h search/browse_request.h search/rank_fusion.h isbn.h language.h price.h import/text_encoding.h search/text_match.h series.h search/series_match.h search/trade_numbers.h
+  SRCS search/browse_request.cc search/rank_fusion.cc isbn.cc import/book_row.cc import/book_validation.cc language.cc price.cc import/text_encoding.cc search/text_match.cc series.cc search/series_match.cc search/trade_numbers.cc
   DEPS base i18n ids money
   EXTERNAL absl)
 
 bookstore_library(NAME catalogue_onix LAYER 2
-  HDRS onix/description.h onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/supply.h
-  SRCS onix/description.cc onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/supply.cc
+  HDRS onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/supply.h
+  SRCS onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/supply.cc
   DEPS base catalogue_core markup money)
 bookstore_test(NAME catalogue_onix_test LABELS fast pure DEPS catalogue_onix
   SRCS onix/onix_source_test.cc onix/product_test.cc onix/supply_test.cc)
@@ -19,9 +19,9 @@ configure_file(tables/layouts_document.cc.in layouts_document.cc @ONLY)
 file(READ "${CMAKE_SOURCE_DIR}/data/catalogue.csv" BOOKSTORE_SAMPLE_TABLE)
 configure_file(tables/sample_table.cc.in sample_table.cc @ONLY)
 bookstore_library(NAME catalogue_tables LAYER 3
-  HDRS tables/cells.h tables/columns.h tables/layouts.h tables/people.h tables/row.h tables/sample_table.h tables/table.h tables/table_source.h
-  SRCS tables/cells.cc tables/columns.cc tables/export_format.cc tables/layouts.cc tables/people.cc tables/row.cc
-       tables/row_details.cc tables/row_identity.cc tables/row_offer.cc tables/table.cc tables/table_source.cc
+  HDRS tables/cells.h tables/columns.h tables/layouts.h tables/people.h tables/row.h tables/table.h tables/table_source.h
+  SRCS tables/cells.cc tables/columns.cc tables/layouts.cc tables/people.cc tables/row.cc
+       tables/row_details.cc tables/table.cc tables/table_source.cc
        "${CMAKE_CURRENT_BINARY_DIR}/layouts_document.cc" "${CMAKE_CURRENT_BINARY_DIR}/sample_table.cc"
   DEPS base catalogue_core ids json markup money spreadsheet
   EXTERNAL absl)
@@ -29,20 +29,20 @@ bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_tables
   SRCS tables/bookseller_files_test.cc tables/columns_test.cc tables/layouts_test.cc tables/people_test.cc tables/row_test.cc)
 
 bookstore_library(NAME catalogue LAYER 3
-  HDRS book_edit.h revision_blocks.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
-  SRCS book_edit.cc revision_blocks.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
+  HDRS book_edit.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
+  SRCS book_edit.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
   DEPS base catalogue_core money postgres)
 
 bookstore_library(NAME catalogue_files LAYER 4
-  HDRS files/export.h files/file_kind.h files/import_file.h files/report_json.h
-  SRCS files/export.cc files/file_kind.cc files/import_file.cc files/report_json.cc
+  HDRS files/export.h files/import_file.h
+  SRCS files/export.cc files/import_file.cc
   DEPS base catalogue catalogue_core catalogue_onix catalogue_tables json postgres)
 
 bookstore_test(NAME catalogue_core_test LABELS fast pure DEPS catalogue_core EXTERNAL rapidcheck
-  SRCS search/browse_request_test.cc search/rank_fusion_test.cc isbn_test.cc import/book_merge_test.cc import/offer_match_test.cc import/book_validation_test.cc language_test.cc search/number_words_test.cc price_test.cc search/search_cursor_test.cc
-       import/text_encoding_test.cc search/text_match_test.cc search/spelling_test.cc search/series_match_test.cc search/trade_numbers_test.cc)
+  SRCS search/browse_request_test.cc search/rank_fusion_test.cc isbn_test.cc import/book_row_test.cc import/book_validation_test.cc language_test.cc price_test.cc
+       import/text_encoding_test.cc search/text_match_test.cc search/series_match_test.cc search/trade_numbers_test.cc)
 bookstore_test(NAME catalogue_test LABELS fast database DEPS catalogue inventory postgres_test_database
   SRCS search/facet_counts_test.cc search/keyword_search_test.cc store_test.cc trade_fields_test.cc)
 bookstore_test(NAME catalogue_files_test LABELS fast database
   DEPS catalogue_files ids inventory postgres_test_database EXTERNAL rapidcheck
-  SRCS files/file_kind_test.cc files/import_file_test.cc files/offers_and_export_test.cc)
+  SRCS files/import_file_test.cc files/offers_and_export_test.cc)

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text/clean_text.h"
-#include "money/currency.h"
+#include "money/money.h"
 
 namespace bookstore::catalogue {
 namespace {

@@ -6,12 +6,12 @@ bookstore_library(NAME covers_core LAYER 1
   DEPS base)
 
 bookstore_library(NAME covers LAYER 4
-  HDRS download.h fetcher.h store.h
-  SRCS download.cc fetcher.cc store.cc
+  HDRS fetcher.h store.h
+  SRCS fetcher.cc store.cc
   DEPS base catalogue covers_core crypto http_user_agent postgres telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME covers_core_test LABELS fast pure DEPS covers_core
   SRCS image_info_test.cc public_address_test.cc)
 bookstore_test(NAME covers_test LABELS fast database DEPS catalogue_files covers http postgres_test_database
-  SRCS download_test.cc fetcher_test.cc)
+  SRCS fetcher_test.cc)

@@ -9,8 +9,8 @@ endforeach()
 configure_file(default_files.cc.in default_files.cc @ONLY)
 
 bookstore_library(NAME documents_core LAYER 3
-  HDRS example.h formats.h mail.h packing.h receipt.h shop.h templates.h variables.h
-  SRCS example.cc formats.cc mail.cc packing.cc receipt.cc templates.cc variables.cc
+  HDRS example.h documents.h templates.h variables.h
+  SRCS example.cc documents.cc templates.cc variables.cc
        "${CMAKE_CURRENT_BINARY_DIR}/default_files.cc"
   DEPS base checkout_core fulfilment_core i18n json money orders_core shop_core
   EXTERNAL absl mustache)

@@ -1,14 +1,13 @@
+#include "documents/documents.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <set>
 
 #include "documents/example.h"
-#include "documents/mail.h"
-#include "documents/packing.h"
-#include "documents/receipt.h"
-#include "fulfilment/balance.h"
 #include "fulfilment/plan.h"
+#include "fulfilment/record.h"
 
 namespace bookstore::documents {
 namespace {

@@ -3,8 +3,8 @@
 #include <memory>
 #include <utility>
 
-#include "documents/mail.h"
-#include "documents/shop.h"
+#include "documents/documents.h"
+#include "documents/templates.h"
 #include "fulfilment/record.h"
 #include "json/json.h"
 

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "documents/packing.h"
+#include "documents/documents.h"
 #include "ids/ids.h"
 #include "postgres/pool.h"
 

@@ -6,7 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "catalogue/tables/cells.h"
-#include "documents/formats.h"
+#include "documents/variables.h"
 #include "money/money.h"
 #include "orders/rows.h"
 #include "postgres/decode.h"

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "json/fwd.h"
+#include "shop/settings/settings.h"
 
 // The Mustache templates of the shop's e-mails and printable documents, and their texts in each
 // language (ADR 94). docs/fulfilment.md lists the files and variables.
@@ -48,6 +49,14 @@ class Templates {
   // holds strings, booleans, objects and arrays. An empty string counts as false.
   virtual std::string render(std::string_view name, std::string_view language,
                              const json::Object& variables) const = 0;
+};
+
+// The shop that issues a document.
+struct Shop {
+  std::string name;
+  std::string url;  // Without a trailing slash. If it is empty, documents have no links.
+  std::shared_ptr<const shop::Settings> settings;                      // Never null.
+  std::shared_ptr<const Templates> templates = Templates::built_in();  // Never null.
 };
 
 }  // namespace bookstore::documents

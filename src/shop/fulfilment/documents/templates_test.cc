@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "documents/documents.h"
 #include "documents/example.h"
-#include "documents/formats.h"
-#include "documents/mail.h"
+#include "documents/variables.h"
 
 namespace bookstore::documents {
 namespace {

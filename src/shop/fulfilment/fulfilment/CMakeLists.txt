@@ -1,12 +1,12 @@
 bookstore_library(NAME fulfilment_core LAYER 2
-  HDRS balance.h plan.h provider_state.h record.h record_json.h
-  SRCS balance.cc plan.cc provider_state.cc record_json.cc
+  HDRS plan.h record.h record_json.h
+  SRCS record.cc plan.cc record_json.cc
   DEPS base ids json money orders_core shop_core
   EXTERNAL absl)
 
 bookstore_library(NAME fulfilment LAYER 4
   HDRS refund_sync.h rows.h store.h
-  SRCS command.cc read.cc refund_sync.cc store.cc
+  SRCS read.cc refund_sync.cc store.cc
   DEPS base crash fulfilment_core json orders postgres
   EXTERNAL absl)
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "fulfilment/balance.h"
+#include "fulfilment/record.h"
 
 namespace bookstore::fulfilment {
 namespace {

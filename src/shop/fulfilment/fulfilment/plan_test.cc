@@ -3,8 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "fulfilment/balance.h"
-#include "fulfilment/provider_state.h"
+#include "fulfilment/record.h"
 
 namespace bookstore::fulfilment {
 namespace {

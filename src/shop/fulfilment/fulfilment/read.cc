@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/status.h"
-#include "fulfilment/balance.h"
+#include "fulfilment/record.h"
 #include "fulfilment/rows.h"
 #include "orders/rows.h"
 #include "postgres/decode.h"

@@ -3,13 +3,14 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
 #include "ids/ids.h"
 #include "money/money.h"
 #include "orders/order.h"
-#include "shop/pricing/parts.h"
+#include "shop/pricing/cart.h"
 
 // Everything that has happened to an order since its payment, as plain values. Amounts are in minor
 // units of the order's currency. Lists are in order of creation.
@@ -107,5 +108,78 @@ struct Record {
   std::optional<Withdrawal> withdrawal;
   int64_t written_off_minor = 0;  // The part of the total that was never captured.
 };
+
+// What is left to ship, return and refund of an order (docs/protocol.md B1, B6). All functions are
+// pure.
+
+enum class Status : uint8_t {
+  kUnshipped,
+  kPartlyShipped,
+  kShipped,   // Nothing is left to ship, and at least one copy was shipped.
+  kCanceled,  // Every copy was refunded before it was shipped.
+};
+
+// Return the names that the API and the database use, such as "partly_shipped".
+std::string_view to_text(Status status);
+std::string_view to_text(RefundStatus status);
+std::string_view to_text(DisputeStatus status);
+
+// The counts are copies of one order line.
+struct LineBalance {
+  uint32_t shipped = 0;
+  uint32_t refunded_unshipped = 0;
+  uint32_t returned = 0;    // Shipped, then refunded.
+  uint32_t to_ship = 0;     // quantity - shipped - refunded_unshipped
+  uint32_t returnable = 0;  // shipped - returned
+  shop::Part goods_left;    // Not yet refunded.
+  shop::Part delivery_left;
+};
+
+struct Balance {
+  std::vector<LineBalance> lines;  // Parallel to record.order.lines.
+  Status status = Status::kUnshipped;
+  shop::Part refunded;    // All refunds, whatever their status.
+  shop::Part refundable;  // The total less `refunded` and the amount written off.
+  shop::Part delivery_refundable;
+  bool disputed = false;  // A dispute is open or lost, which blocks shipments and refunds (B5).
+};
+
+// Meaningful for a completed order. An amount that was written off is taken from all parts in
+// proportion, before any refund.
+Balance balance_of(const Record& record);
+
+// Compares a record with the payment service's view of its refunds and disputes (docs/protocol.md
+// B2 to B5). All functions are pure.
+
+struct AttemptState {
+  std::string attempt_id;
+  RefundStatus status = RefundStatus::kRequested;  // Never kPaidOutside.
+  std::string failure = {};
+};
+
+// The reply of Payment.SyncRefunds.
+struct ProviderState {
+  std::vector<AttemptState> attempts;
+  std::vector<UnmatchedRefund> unmatched = {};
+  std::vector<Dispute> disputes = {};
+};
+
+struct ProviderChanges {
+  bool empty() const { return refunds.empty() && !unmatched && disputes.empty(); }
+
+  std::vector<Refund> refunds;                            // With their new status.
+  std::optional<std::vector<UnmatchedRefund>> unmatched;  // The whole list, if it differs.
+  std::vector<Dispute> disputes;                          // New, or with a new status.
+};
+
+// Returns what `state` changes. A refund follows its newest attempt and only moves forward. A
+// dispute moves from open to lost to won, and may skip steps.
+ProviderChanges compare_with_provider(const Record& record, const ProviderState& state);
+
+// Returns the delay until the order's next sync, or nullopt if there is nothing to wait for.
+// `tries` counts the syncs since the last request for one.
+std::optional<base::DurationMs> next_sync_delay_ms(const Record& record, int64_t tries);
+// Returns the delay after a sync that failed.
+base::DurationMs sync_retry_delay_ms(int64_t tries);
 
 }  // namespace bookstore::fulfilment

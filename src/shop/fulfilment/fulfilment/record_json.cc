@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "fulfilment/balance.h"
 #include "fulfilment/plan.h"
+#include "fulfilment/record.h"
 
 namespace bookstore::fulfilment {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "base/status.h"
 #include "crash/crash_point.h"
-#include "fulfilment/balance.h"
+#include "fulfilment/record.h"
 #include "fulfilment/rows.h"
 #include "postgres/decode.h"
 

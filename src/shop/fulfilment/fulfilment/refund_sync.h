@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "fulfilment/provider_state.h"
+#include "fulfilment/record.h"
 #include "fulfilment/store.h"
 
 // The database side of the refund worker (ADR 92): the queue orders.refund_sync and the storing of

@@ -5,7 +5,7 @@
 #include <future>
 #include <set>
 
-#include "fulfilment/balance.h"
+#include "fulfilment/record.h"
 #include "fulfilment/refund_sync.h"
 #include "tests/fakes/orders/store_fixture.h"
 

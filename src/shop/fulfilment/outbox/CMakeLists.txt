@@ -1,14 +1,14 @@
 # outbox_core (no I/O): MIME, webhook signatures and the retry policy.
 # outbox: the change feed, the message queue in PostgreSQL, and its delivery.
 bookstore_library(NAME outbox_core LAYER 3
-  HDRS message.h mime.h retry_policy.h webhook.h
-  SRCS mime.cc retry_policy.cc webhook.cc
+  HDRS message.h mime.h webhook.h
+  SRCS mime.cc message.cc webhook.cc
   DEPS base covers_core crypto http_user_agent ids keys
   EXTERNAL absl)
 
 bookstore_library(NAME outbox LAYER 4
-  HDRS change_feed.h order_link.h queue.h relay.h retention.h rows.h sender.h smtp_server.h store.h transport.h
-  SRCS change_feed.cc queue.cc relay.cc retention.cc sender.cc store.cc transport.cc
+  HDRS change_feed.h queue.h relay.h rows.h store.h transport.h
+  SRCS change_feed.cc queue.cc relay.cc store.cc transport.cc
   DEPS base crash crypto http_user_agent ids keys outbox_core postgres telemetry
   EXTERNAL absl threads)
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <thread>
 
-#include "outbox/retention.h"
+#include "outbox/store.h"
 #include "tests/fakes/outbox/test_fixture.h"
 
 namespace bookstore::outbox {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "outbox/retry_policy.h"
+#include "outbox/message.h"
 #include "postgres/pool.h"
 
 // The workers' side of the message table. A worker leases a destination, not a message, so a

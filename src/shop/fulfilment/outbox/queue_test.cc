@@ -1,6 +1,6 @@
 #include "outbox/queue.h"
 
-#include "outbox/order_link.h"
+#include "outbox/store.h"
 #include "tests/fakes/outbox/test_fixture.h"
 
 namespace bookstore::outbox {

@@ -1,6 +1,6 @@
-#include "outbox/retry_policy.h"
-
 #include <gtest/gtest.h>
+
+#include "outbox/message.h"
 
 namespace bookstore::outbox {
 namespace {

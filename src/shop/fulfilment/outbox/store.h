@@ -4,7 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/deadline.h"
+#include "ids/ids.h"
 #include "outbox/message.h"
 #include "postgres/pool.h"
 
@@ -50,5 +53,24 @@ absl::StatusOr<bool> delete_endpoint(postgres::Pool& pool, int64_t id, base::Dea
 // Stores `secret` unless the stored one has the same or a newer key version.
 absl::Status replace_sealed_secret(postgres::Pool& pool, int64_t id, const SealedSecret& secret,
                                    base::Deadline deadline);
+
+// Queues an `order_link` e-mail to the address of the order. The link is created when the e-mail is
+// sent, so no token is stored. Queues at most one e-mail per order in each five-minute period, and
+// none while another is pending. Blocks on the database. Thread-safe.
+absl::Status queue_order_link(postgres::Pool& pool, const ids::OrderId& order_id,
+                              base::Deadline deadline);
+
+enum class RetentionRule {
+  // Deletes changes, except for the newest one whose period has ended. A consumer that has read
+  // everything therefore keeps a valid cursor, and positions are never reused.
+  kChanges,
+  kMessages,  // Deletes messages that are not pending.
+};
+
+// Deletes up to `rows_max` of the oldest rows that are older than `period_ms`, and returns their
+// number. Blocks on the database. Thread-safe.
+absl::StatusOr<size_t> apply_retention(postgres::Pool& pool, RetentionRule rule,
+                                       base::DurationMs period_ms, size_t rows_max,
+                                       base::Deadline deadline);
 
 }  // namespace bookstore::outbox

@@ -10,17 +10,17 @@ bookstore_test(NAME checkout_core_test LABELS fast pure DEPS checkout_core EXTER
        validation/step_graph_test.cc pricing_test.cc api/request_test.cc)
 
 bookstore_library(NAME checkout LAYER 4
-  HDRS checkout.h quote.h validation/step_runner.h cleanup/worker.h validation/client_address.h validation/decline_reports.h idempotency/status_by_key.h idempotency/recovery_secret.h idempotency/hmac_keys.h idempotency/key_and_price_lookup.h outcome.h cleanup/trigger.h submission/review.h
-       runner.h context.h counters.h validation/step_messages.h submission/submit.h api/suggestion_json.h submission/lease_recovery.h
-       payment/authorise.h payment/card_facts.h payment/payment_check.h payment/payment_worker.h payment/register_method.h
-  SRCS payment/authorise.cc payment/payment_worker.cc payment/register_method.cc validation/card_validation.cc
-       checkout.cc quote.cc validation/step_runner.cc cleanup/worker.cc validation/client_address.cc validation/decline_reports.cc idempotency/status_by_key.cc idempotency/recovery_secret.cc idempotency/hmac_keys.cc idempotency/key_and_price_lookup.cc outcome.cc submission/review.cc
-       runner.cc validation/step_messages.cc submission/submit.cc api/suggestion_json.cc submission/lease_recovery.cc
+  HDRS checkout.h quote.h validation/step_runner.h cleanup/worker.h validation/client_address.h validation/decline_reports.h idempotency/status_by_key.h idempotency/hmac_keys.h idempotency/key_and_price_lookup.h outcome.h cleanup/trigger.h submission/review.h
+       runner.h context.h counters.h validation/step_messages.h submission/submit.h api/suggestion_json.h
+       payment/card_facts.h payment/payment_worker.h payment/register_method.h
+  SRCS payment/payment_worker.cc payment/register_method.cc
+       checkout.cc quote.cc validation/step_runner.cc cleanup/worker.cc validation/client_address.cc validation/decline_reports.cc idempotency/status_by_key.cc idempotency/hmac_keys.cc idempotency/key_and_price_lookup.cc outcome.cc submission/review.cc
+       runner.cc validation/step_messages.cc submission/submit.cc api/suggestion_json.cc
   DEPS base catalogue causality checkout_core contracts crash crypto executor_client failure_policy ids json keys
        money orders orders_core postgres resilience rpc shop_core telemetry vouchers
   EXTERNAL threads)
 
 bookstore_test(NAME checkout_test LABELS fast database
   DEPS checkout checkout_fakes ids postgres_test_database
-  SRCS validation/client_address_test.cc validation/decline_reports_test.cc submission/submit_test.cc checker_failover_test.cc idempotency/status_by_key_test.cc idempotency/recovery_secret_test.cc idempotency/hmac_keys_test.cc outcome_test.cc submission/review_test.cc
+  SRCS validation/client_address_test.cc validation/decline_reports_test.cc submission/submit_test.cc checker_failover_test.cc idempotency/status_by_key_test.cc idempotency/hmac_keys_test.cc outcome_test.cc submission/review_test.cc
        cleanup/worker_test.cc payment/payment_worker_test.cc quote_test.cc runner_test.cc validation/step_messages_test.cc)

@@ -14,10 +14,10 @@
 #include "base/random.h"
 #include "checkout/api/request.h"
 #include "checkout/counters.h"
-#include "checkout/payment/payment_check.h"
 #include "failure_policy/failure_policy.h"
+#include "ids/ids.h"
 #include "shop/payment_provider.h"
-#include "shop/settings/active_settings.h"
+#include "shop/settings/settings.h"
 
 namespace bookstore::postgres {
 class Pool;
@@ -37,6 +37,24 @@ class Client;
 }
 
 namespace bookstore::checkout {
+
+// A shopper's request for the status of an order's payment.
+struct PaymentCheck {
+  enum class SandboxChallenge { kNone, kPassed, kFailed };
+  ids::OrderId order_id;
+  SandboxChallenge sandbox_challenge = SandboxChallenge::kNone;
+  std::string traceparent = {};
+};
+
+struct PaymentCheckResult {
+  enum class Kind {
+    kSeeOrder,        // The order's state is the result. If it still awaits payment, check again.
+    kActionRequired,  // The shopper must complete a challenge.
+    kPaymentUnavailable,
+  };
+  Kind kind = Kind::kSeeOrder;
+  std::string client_secret = {};  // For kActionRequired. Must not be stored or logged.
+};
 
 struct ReviewRequest;
 enum class ReviewResult;

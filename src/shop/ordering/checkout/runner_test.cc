@@ -5,7 +5,7 @@
 
 #include "base/bytes.h"
 #include "gmock/gmock.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "tests/fakes/checkout/runner_fixture.h"
 #include "tests/fakes/telemetry/captured_log.h"
 

@@ -1,5 +1,5 @@
 bookstore_library(NAME cluster_record_core LAYER 2
-  HDRS closure.h cluster_id.h cluster_record.h SRCS closure.cc cluster_id.cc
+  HDRS cluster_record.h SRCS cluster_record.cc
   DEPS base money orders_core EXTERNAL absl)
 
 bookstore_library(NAME cluster_record LAYER 3

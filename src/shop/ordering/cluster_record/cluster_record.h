@@ -3,17 +3,57 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/random.h"
 #include "money/money.h"
 #include "orders/order.h"
 #include "orders/state.h"
 
 // What the database records about the order executor's Raft cluster, and the request with which a
 // member reads and updates it (docs/adr/0058). ClusterStore implements the request in SQL.
-
 namespace bookstore::cluster_record {
+
+// Identifies one Raft cluster of the order executor. The text form is
+// "9f3a51c07be2d846-1798268400".
+//
+// The lineage is random and is chosen at a shop's first bootstrap. A cluster that replaces another
+// one after a disaster keeps the lineage and has a higher generation. A member can therefore
+// distinguish a foreign database, a database that has replaced its cluster, and an older database.
+struct ClusterId {
+  std::string lineage;     // 16 hexadecimal digits
+  int64_t generation = 0;  // creation time in Unix seconds, but above every earlier generation
+
+  static ClusterId create(base::Random& random, int64_t generation);
+
+  // Returns nullopt for an empty or malformed text.
+  static std::optional<ClusterId> parse(std::string_view text);
+  std::string to_string() const;
+};
+
+// The reason why checkout is closed until an operator acts. An empty code means that it is open.
+struct Closure {
+  std::string code;
+  std::string reason;  // what is wrong and which command to run
+
+  friend bool operator==(const Closure&, const Closure&) = default;
+};
+
+// Codes that a member derives by comparing its log with the database.
+inline constexpr char kLogOlder[] = "log_older";
+inline constexpr char kDatabaseOlder[] = "database_older";
+inline constexpr char kLogMissing[] = "log_missing";            // the member has no log
+inline constexpr char kClusterMismatch[] = "cluster_mismatch";  // the log is another shop's
+
+// Codes that are stored in executor.cluster.closed_code until `reconcile` clears them.
+inline constexpr char kProviderAhead[] = "provider_ahead";
+inline constexpr char kRestored[] = "restored";
+inline constexpr char kReconciling[] = "reconciling";
+
+// Returns the closure for one of the codes above. `evidence` may be empty.
+Closure make_closure(std::string_view code, std::string_view evidence = "");
 
 enum class Phase : uint8_t {
   kNone,     // No cluster has an id yet.

@@ -3,7 +3,6 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "base/random.h"
-#include "cluster_record/cluster_id.h"
 #include "cluster_record/cluster_record.h"
 #include "postgres/pool.h"
 

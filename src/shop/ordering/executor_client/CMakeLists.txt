@@ -9,8 +9,8 @@ bookstore_test(NAME executor_client_core_test LABELS fast pure DEPS executor_cli
   SRCS submission_test.cc)
 
 bookstore_library(NAME executor_client LAYER 3
-  HDRS client.h cluster_report.h member_names.h members.h
-  SRCS client.cc client_operators.cc cluster_report.cc member_names.cc members.cc
+  HDRS client.h cluster_report.h members.h
+  SRCS client.cc cluster_report.cc members.cc
   DEPS base cluster_record_core contracts executor_client_core json rpc telemetry
   EXTERNAL threads)
 

@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "base/status.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "tests/fakes/executor_client/fake_executor.h"
 #include "tests/fakes/rpc/fake_dns.h"
 #include "tests/fakes/telemetry/captured_log.h"

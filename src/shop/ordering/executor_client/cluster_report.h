@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster_record/closure.h"
+#include "cluster_record/cluster_record.h"
 #include "executor_client/client.h"
 #include "json/json.h"
 

@@ -1,8 +1,7 @@
-#include "executor_client/member_names.h"
-
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
+#include "executor_client/members.h"
 
 namespace bookstore::executor_client {
 namespace {

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "ids/ids.h"
-#include "orders/history_rows.h"
+#include "orders/history.h"
 #include "postgres/pool.h"
 
 // Access to orders.cleanup_pending, the queue of orders whose in-memory state must still be removed

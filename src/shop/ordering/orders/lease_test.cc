@@ -1,7 +1,6 @@
 // Tests lease expiry after the database clock is set back by three hours.
-#include "orders/lease.h"
-
 #include "orders/cleanup_rows.h"
+#include "orders/store.h"
 #include "tests/fakes/orders/store_fixture.h"
 
 namespace bookstore::orders {

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
-#include "orders/id_bound.h"
+#include "orders/order.h"
 #include "orders/rows.h"
 #include "postgres/decode.h"
 

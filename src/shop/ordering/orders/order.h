@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -96,7 +97,7 @@ struct Order {
   // Set, in every later state too, if the order has awaited its payment.
   std::optional<base::WallMs> pay_until_ms = {};
   PriceTerms terms = {};
-  // Of a completed order: unshipped, partly_shipped, shipped or canceled (fulfilment/balance.h).
+  // Of a completed order: unshipped, partly_shipped, shipped or canceled (fulfilment/record.h).
   std::string fulfilment = "unshipped";
 };
 
@@ -119,5 +120,14 @@ inline constexpr std::string_view kReasonPaymentAbandoned = "payment_abandoned";
 
 // The order was charged, but the database lost data that it needs to complete (orders.lost_order).
 inline constexpr std::string_view kReasonLost = "order_lost";
+
+// Returns a string that sorts before the ids of the orders created at `time_ms` or later, and after
+// all earlier ones. It is the prefix of an order id (ids/ids.h) with the ten digits of the time.
+inline std::string id_bound_at(base::WallMs time_ms) {
+  std::string bound = "ord_";
+  for (int shift = 45; shift >= 0; shift -= 5)
+    bound += "0123456789ABCDEFGHJKMNPQRSTVWXYZ"[(std::max<base::WallMs>(0, time_ms) >> shift) & 31];
+  return bound;
+}
 
 }  // namespace bookstore::orders

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "absl/strings/str_split.h"
-#include "orders/history_rows.h"
+#include "orders/history.h"
 #include "orders/operator_view.h"
 #include "tests/fakes/orders/store_fixture.h"
 

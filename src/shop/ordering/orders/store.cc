@@ -1,5 +1,8 @@
 #include "orders/store.h"
 
+#include <set>
+#include <utility>
+
 #include "base/check.h"
 #include "base/status.h"
 #include "crash/crash_point.h"
@@ -114,6 +117,249 @@ absl::StatusOr<Order> Store::read(const ids::OrderId& order_id, base::Deadline d
   }));
   BOOKSTORE_ASSIGN_OR_RETURN(order.lines, postgres::all<Line>(results[1]));
   return order;
+}
+
+namespace {
+
+// Writes a batch of outcomes and queues their cleanup in the same transaction (cleanup_rows.h).
+//
+// The `state || ''` comparison keeps the planner from using the partial index on received orders,
+// which under load is full of dead entries.
+//
+// Neither this statement nor kAccept sends NOTIFY. Commits that notify are serialised, which would
+// limit throughput during a burst of rejections. The shopper gets the outcome in the response, and
+// the projection notifies for all later transitions.
+constexpr Statement kWriteOutcomes{
+    "WITH written AS (UPDATE orders.orders o SET state = t.state, reason = t.reason, "
+    "revision = o.revision + 1, updated_at = now(), checked_attempt = o.attempt, "
+    "acknowledged = (t.state = 'awaiting_payment'), "
+    "rejected_security_code = (t.rejected_security_code = 1), card_token = t.card_token, "
+    "card_brand = t.card_brand, card_last4 = t.card_last4, fraud_verdict = t.fraud_verdict, "
+    "fraud_score = CASE WHEN t.fraud_verdict IS NOT NULL THEN t.fraud_score END, "
+    "fraud_reasons = t.fraud_reasons::text[], policies = t.policies::text[], "
+    "degraded = t.degraded::text[], "
+    "response_status = t.response_status, response_body = t.response_body, "
+    "submit_bytes = CASE WHEN t.state = 'awaiting_payment' THEN t.submit_bytes END, "
+    "clock = t.clock, "
+    // The request keeps its lease for the first payment step (docs/protocol.md A11).
+    "needs_review = (t.needs_review = 1), payment_wakeups = (t.state = 'awaiting_payment')::int, "
+    "pay_until = CASE WHEN t.state = 'awaiting_payment' "
+    " THEN now() + t.payment_timeout_ms * interval '1 millisecond' END, "
+    "payment_due_at = CASE WHEN t.state = 'awaiting_payment' THEN now() END, "
+    "payment_calls = (t.state = 'awaiting_payment')::int, "
+    "instances = t.instances::text[], policy_reason = t.policy_reason "
+    "FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[], "
+    "$7::text[], $8::text[], $9::float8[], $10::text[], $11::text[], $12::text[], "
+    "$13::int[], $14::bytea[], $15::bytea[], $16::bigint[], $17::bytea[], $18::text[], "
+    "$19::int[], $20::text[], $21::int[], $22::int[]) "
+    "AS t(order_id, attempt, state, reason, card_token, card_brand, "
+    "card_last4, fraud_verdict, fraud_score, fraud_reasons, policies, degraded, "
+    "response_status, response_body, submit_bytes, payment_timeout_ms, clock, instances, "
+    "cleans_up, policy_reason, needs_review, rejected_security_code) "
+    "WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[]) "
+    "AND o.state || '' = 'received' AND o.attempt = t.attempt "
+    "RETURNING o.order_id, o.attempt, o.instances, o.clock, t.cleans_up), "
+    "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
+    " SELECT order_id, attempt, instances, clock FROM written WHERE cleans_up = 1 "
+    " ON CONFLICT DO NOTHING) "
+    "SELECT order_id, attempt FROM written"};
+
+using Outcomes = std::span<const Outcome* const>;
+
+std::vector<Param> outcome_params(Outcomes outcomes) {
+  const auto texts = [&](const std::string Outcome::*text) {
+    return postgres::column(outcomes,
+                            [text](const Outcome& outcome) { return text_or_null(outcome.*text); });
+  };
+  const auto lists = [&](const std::vector<std::string> Outcome::*list) {
+    return postgres::column(
+        outcomes, [list](const Outcome& outcome) { return postgres::array_text(outcome.*list); });
+  };
+  const auto bytes = [&](const std::string Outcome::*text) {
+    return postgres::column(outcomes,
+                            [text](const Outcome& outcome) { return Bytes{outcome.*text}; });
+  };
+  const auto column = [&](auto field) { return postgres::column(outcomes, field); };
+  return {column([](const Outcome& outcome) { return outcome.order_id.value; }),
+          column(&Outcome::attempt),
+          column([](const Outcome& outcome) { return to_text(outcome.to); }),
+          texts(&Outcome::reason),
+          texts(&Outcome::card_token),
+          texts(&Outcome::card_brand),
+          texts(&Outcome::card_last4),
+          texts(&Outcome::fraud_verdict),
+          column(&Outcome::fraud_score),
+          lists(&Outcome::fraud_reasons),
+          lists(&Outcome::policies),
+          lists(&Outcome::degraded),
+          column([](const Outcome& outcome) { return outcome.response.status; }),
+          column([](const Outcome& outcome) { return Bytes{outcome.response.body}; }),
+          bytes(&Outcome::submit_bytes),
+          column(&Outcome::payment_timeout_ms),
+          bytes(&Outcome::clock),
+          lists(&Outcome::instances),
+          column([](const Outcome& outcome) { return outcome.needs_cleanup ? 1 : 0; }),
+          texts(&Outcome::policy_reason),
+          column([](const Outcome& outcome) { return outcome.needs_review ? 1 : 0; }),
+          column([](const Outcome& outcome) { return outcome.rejected_security_code ? 1 : 0; })};
+}
+
+}  // namespace
+
+absl::StatusOr<bool> Store::write_outcome(const Outcome& outcome, base::Deadline deadline) {
+  BOOKSTORE_CHECK(is_legal_transition(State::kReceived, outcome.to), "outcome ",
+                  base::absl_view(to_text(outcome.to)));
+  return outcomes_.call(outcome, deadline);
+}
+
+absl::StatusOr<std::vector<bool>> Store::write_outcomes(Outcomes outcomes,
+                                                        base::Deadline deadline) {
+  BOOKSTORE_CRASH_BEFORE(kOutcome);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool_.query(kWriteOutcomes, outcome_params(outcomes), deadline));
+  BOOKSTORE_CRASH_AFTER(kOutcome);
+  // A batch may hold two attempts at the same order, so match results by order and attempt.
+  std::set<std::pair<std::string, int64_t>> written;
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
+    written.emplace(row.text("order_id"), row.int64("attempt"));
+  }));
+  std::vector<bool> won;
+  for (const Outcome* outcome : outcomes) {
+    won.push_back(written.contains({outcome->order_id.value, outcome->attempt}));
+  }
+  return won;
+}
+
+BOOST_DESCRIBE_STRUCT(OrderForReview, (),
+                      (order_id, state, revision, total, shipping_class, card_token, clock))
+
+namespace {
+
+constexpr Statement kReadReview{R"(
+  SELECT order_id, state, revision, shipping_class, currency, total_minor,
+    coalesce(card_token, '') AS card_token, clock
+  FROM orders.orders WHERE order_id = $1)"};
+
+constexpr Statement kOverdueReviews{R"(
+  SELECT order_id, state, revision, shipping_class, currency, total_minor,
+    coalesce(card_token, '') AS card_token, clock
+  FROM orders.orders WHERE state = 'in_review' AND review_until <= now()
+  ORDER BY review_until LIMIT $1)"};
+
+// The compare-and-set shared by approval, decline, cancellation and the overdue sweep.
+constexpr Statement kDecideReview{
+    "WITH decided AS (UPDATE orders.orders SET state = $3, reason = $4, revision = revision + 1, "
+    "updated_at = now(), reviewed_at = now(), reviewed_by = $5, review_note = $6, clock = $7, "
+    "attempt = attempt + ($3 = 'submitting')::int, "
+    "lease_until = CASE WHEN $3 = 'submitting' "
+    " THEN now() + $8::bigint * interval '1 millisecond' ELSE lease_until END, "
+    "submit_bytes = $9, accept_before = to_timestamp($10::bigint / 1000.0) "
+    "WHERE order_id = $1 AND state = 'in_review' AND revision = $2 RETURNING order_id, attempt) "
+    "SELECT attempt, pg_notify('order_changed', order_id) FROM decided"};
+
+}  // namespace
+
+absl::StatusOr<OrderForReview> Store::read_review(const ids::OrderId& order_id,
+                                                  base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
+  postgres::Batch batch(*lease);
+  batch.add(kReadReview, {order_id.value});
+  batch.add(kOrderLines, {order_id.value});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
+  if (results[0].empty()) return absl::NotFoundError("no such order");
+  BOOKSTORE_ASSIGN_OR_RETURN(OrderForReview order, postgres::one<OrderForReview>(results[0]));
+  BOOKSTORE_ASSIGN_OR_RETURN(order.lines, postgres::all<Line>(results[1]));
+  return order;
+}
+
+absl::StatusOr<std::vector<OrderForReview>> Store::overdue_reviews(size_t limit,
+                                                                   base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kOverdueReviews, {limit}, deadline));
+  // Declining needs only the id, revision and clock. Damaged orders that were left out would fill
+  // the limit of every sweep.
+  std::vector<OrderForReview> overdue;
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    overdue.push_back(postgres::as<OrderForReview>(row));
+  }).IgnoreError();
+  return overdue;
+}
+
+absl::StatusOr<std::optional<int32_t>> Store::decide_review(const ReviewDecision& decision,
+                                                            base::Deadline deadline) {
+  BOOKSTORE_CHECK(is_legal_transition(State::kInReview, decision.to), "review to ",
+                  base::absl_view(to_text(decision.to)));
+  const bool approved = decision.to == State::kSubmitting;
+  // An approval has no reason. Any other decision must give a business rejection reason.
+  BOOKSTORE_CHECK(
+      approved == decision.reason.empty() && (approved || is_business_rejection(decision.reason)),
+      "reason ", decision.reason);
+  BOOKSTORE_CRASH_BEFORE(kReview);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool_.query(kDecideReview,
+                  {decision.order_id.value, decision.revision, to_text(decision.to),
+                   approved ? Param(std::nullopt) : Param(decision.reason), decision.by,
+                   decision.note.empty() ? Param(std::nullopt) : Param(decision.note),
+                   Bytes{decision.clock}, decision.lease_ms,
+                   approved ? Param(Bytes{decision.submit_bytes}) : Param(std::nullopt),
+                   approved ? Param(decision.accept_before_ms) : Param(std::nullopt)},
+                  deadline));
+  BOOKSTORE_CRASH_AFTER(kReview);
+  return postgres::maybe_one<int32_t>(rows);
+}
+
+BOOST_DESCRIBE_STRUCT(TakenOverOrder, (),
+                      (order_id, attempt, submit_bytes, accept_before_ms, clock))
+
+namespace {
+
+// Every accept_before is stored before a Submit carries it (docs/adr/0006). Each end of the lease
+// index has its own subquery, because a single one with OR would scan the whole index.
+constexpr Statement kTakeOverExpired{R"(
+  UPDATE orders.orders
+  SET attempt = attempt + 1, lease_until = now() + $2::bigint * interval '1 millisecond',
+    accept_before = to_timestamp($3::bigint / 1000.0)
+  WHERE order_id = ANY((
+    ARRAY(SELECT order_id FROM orders.orders WHERE state = 'submitting' AND lease_until <= now()
+          ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED) ||
+    ARRAY(SELECT order_id FROM orders.orders
+          WHERE state = 'submitting' AND orders.lease_is_stranded(lease_until)
+          ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED))[1:$1::bigint])
+  RETURNING order_id, attempt, submit_bytes, accept_before, clock)"};
+
+// Leases left in the future by a backward clock jump are reset to expire now, which starts their
+// ten minutes.
+constexpr Statement kRejectAbandoned{
+    "WITH stranded AS (UPDATE orders.orders SET lease_until = now() "
+    " WHERE state = 'received' AND orders.lease_is_stranded(lease_until)), "
+    "abandoned AS (SELECT order_id FROM orders.orders WHERE state = 'received' "
+    " AND lease_until <= now() - interval '10 minutes' "
+    " ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED), "
+    "updated AS (UPDATE orders.orders o SET state = 'rejected', reason = 'abandoned', "
+    " revision = revision + 1, updated_at = now() "
+    " WHERE o.order_id = ANY(ARRAY(SELECT order_id FROM abandoned)) "
+    " RETURNING o.order_id, o.attempt, o.clock), "
+    "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
+    " SELECT order_id, attempt, '{}', clock FROM updated ON CONFLICT DO NOTHING) "
+    "SELECT pg_notify('order_changed', order_id) FROM updated"};
+
+}  // namespace
+
+absl::StatusOr<std::vector<TakenOverOrder>> Store::take_over_expired(size_t limit,
+                                                                     base::DurationMs lease_ms,
+                                                                     base::WallMs accept_before_ms,
+                                                                     base::Deadline deadline) {
+  BOOKSTORE_CRASH_BEFORE(kTakeOver);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool_.query(kTakeOverExpired, {limit, lease_ms, accept_before_ms}, deadline));
+  if (!rows.empty()) BOOKSTORE_CRASH_AFTER(kTakeOver);
+  return postgres::undamaged<TakenOverOrder>(rows);
+}
+
+absl::StatusOr<int64_t> Store::reject_abandoned(size_t limit, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kRejectAbandoned, {limit}, deadline));
+  return static_cast<int64_t>(rows.rows());
 }
 
 }  // namespace bookstore::orders

@@ -10,14 +10,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/clock.h"
 #include "base/deadline.h"
 #include "money/money.h"
 #include "orders/key_decision.h"
 #include "orders/order.h"
 #include "postgres/combiner.h"
 #include "postgres/pool.h"
-
-namespace bookstore::orders {
 
 // The order store and the types that it reads and writes. Terms:
 // - Lease: one worker's time-limited right to process an order. Taking over an expired lease
@@ -29,6 +28,18 @@ namespace bookstore::orders {
 //   an outage or an interrupted checkout (is_business_rejection() in order.h).
 // - Projection: copying states from the executor's log to the order rows.
 // - Every `clock` is an encoded causality::VectorClock.
+namespace bookstore::orders {
+
+// A lease is one worker's time-limited right to process an order. After it expires, another worker
+// may take the order over, which increments the order's attempt number. The SQL function
+// orders.lease_is_over() defines expiry for every statement on the `orders` schema.
+//
+// Leases use the database clock, which may be set back by hours. A lease that ends further in the
+// future than the maximum lease length therefore also counts as expired. Taking over an order that
+// is still being processed is safe, because every compare-and-set includes the attempt number.
+
+// Maximum length of any lease. Must match the '1 minute' of orders.lease_is_stranded().
+inline constexpr base::DurationMs kLeaseMaxMs = 60'000;
 
 // A key to look up, and the request to compare with the key's order.
 struct KeyQuery {

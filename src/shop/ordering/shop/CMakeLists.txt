@@ -1,11 +1,11 @@
 # The settings as values, prices and voucher rules. No I/O.
 bookstore_library(NAME shop_core LAYER 1
   HDRS payment_provider.h
-       pricing/cart.h pricing/parts.h
-       settings/active_settings.h settings/settings.h
+       pricing/cart.h
+       settings/settings.h
        vouchers/voucher.h
   SRCS payment_provider.cc
-       pricing/cart.cc pricing/parts.cc
+       pricing/cart.cc
        settings/settings.cc
        vouchers/voucher.cc
   DEPS base
@@ -13,7 +13,7 @@ bookstore_library(NAME shop_core LAYER 1
 
 bookstore_test(NAME shop_core_test LABELS fast pure DEPS money shop_core EXTERNAL rapidcheck
   SRCS payment_provider_test.cc
-       pricing/cart_test.cc pricing/parts_test.cc
+       pricing/cart_test.cc
        settings/settings_test.cc
        vouchers/voucher_test.cc)
 

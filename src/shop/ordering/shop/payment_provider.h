@@ -25,7 +25,7 @@ struct ChargeLimits {
 };
 // Returns nullopt if the shop must not charge `currency` through `provider`. The sandbox accepts
 // every currency. For Stripe, only currencies whose minor unit is known to equal that of
-// money/currency.h are listed.
+// money/money.h are listed.
 std::optional<ChargeLimits> charge_limits(PaymentProvider provider, std::string_view currency);
 
 }  // namespace bookstore::shop

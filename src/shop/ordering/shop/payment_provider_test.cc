@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "money/currency.h"
+#include "money/money.h"
 
 namespace bookstore::shop {
 namespace {

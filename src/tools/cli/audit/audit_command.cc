@@ -5,7 +5,7 @@
 #include "cli/cluster/cluster_command.h"
 #include "cli/commands.h"
 #include "json/json.h"
-#include "orders/id_bound.h"
+#include "orders/order.h"
 #include "platform/certificates.h"
 #include "platform/state/endpoints.h"
 #include "terminal/console.h"

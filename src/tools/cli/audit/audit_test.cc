@@ -4,7 +4,7 @@
 
 #include "base/random.h"
 #include "ids/ids.h"
-#include "orders/id_bound.h"
+#include "orders/order.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::cli {

@@ -7,7 +7,6 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "catalogue/files/import_file.h"
-#include "catalogue/files/report_json.h"
 #include "catalogue/price.h"
 #include "cli/catalogue/import_report_text.h"
 #include "cli/commands.h"

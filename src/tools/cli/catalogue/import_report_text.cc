@@ -5,7 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "base/text/utf8.h"
 #include "catalogue/book_names.h"
-#include "catalogue/files/report_json.h"
+#include "catalogue/files/import_file.h"
 #include "terminal/local_time.h"
 
 namespace bookstore::cli {

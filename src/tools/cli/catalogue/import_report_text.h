@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/clock.h"
-#include "catalogue/import/import_report.h"
+#include "catalogue/import/book_source.h"
 #include "cli/commands.h"
 #include "terminal/console.h"
 

@@ -32,7 +32,7 @@
 namespace bookstore::cli {
 namespace {
 
-// Services reload their key file twice per second (process/key_watch.h).
+// Services reload their key file twice per second (process/file_watch.h).
 constexpr int kActivationDelaySeconds = 5;
 constexpr base::DurationMs kResetTimeoutMs = 30'000;
 

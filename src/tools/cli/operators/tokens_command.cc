@@ -11,7 +11,7 @@
 #include "cli/operators/record_command.h"
 #include "crypto/hash.h"
 #include "json/json.h"
-#include "operators/token_store.h"
+#include "operators/access.h"
 #include "platform/state/endpoints.h"
 #include "postgres/schema_version.h"
 #include "terminal/console.h"

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
-#include "cluster_record/closure.h"
+#include "cluster_record/cluster_record.h"
 #include "executor_client/cluster_report.h"
 
 namespace bookstore::cli::reconcile {

@@ -22,7 +22,6 @@
 #include "absl/strings/str_join.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "configuration/environment.h"
 #include "configuration/option_table.h"
 #include "http/address.h"
 #include "platform/isolation/ownership.h"

@@ -2,7 +2,7 @@
 
 #include "base/status.h"
 #include "catalogue/import/samples.h"
-#include "catalogue/tables/sample_table.h"
+#include "catalogue/tables/table_source.h"
 #include "platform/state/install_paths.h"
 #include "postgres/pool.h"
 

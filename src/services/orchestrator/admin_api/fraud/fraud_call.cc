@@ -3,10 +3,10 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/middleware/request_headers.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 
 namespace bookstore::orchestrator {
 namespace {

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/status.h"
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "checkout/validation/step_messages.h"
 #include "learning/data_file.h"
 #include "orchestrator/admin_api/action_request.h"

@@ -7,7 +7,7 @@
 #include "orchestrator/auth/audited_exchange.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/middleware/request_headers.h"
-#include "validation/customer.h"
+#include "validation/address.h"
 
 namespace bookstore::orchestrator {
 namespace {

@@ -1,6 +1,6 @@
 #include <functional>
 
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "orchestrator/admin_api/fraud/fraud_call.h"
 #include "orchestrator/admin_api/fraud/fraud_json.h"
 #include "orchestrator/admin_api/fraud/fraud_routes.h"

@@ -4,7 +4,7 @@
 
 #include "base/status.h"
 #include "contracts/methods.h"
-#include "fulfilment/balance.h"
+#include "fulfilment/record.h"
 #include "orchestrator/admin_api/fraud/fraud_routes.h"
 #include "telemetry/throttle.h"
 

@@ -1,7 +1,7 @@
 #include "orchestrator/admin_api/outbox/mail_composer.h"
 
 #include "base/status.h"
-#include "documents/mail.h"
+#include "documents/documents.h"
 #include "fulfilment/store.h"
 #include "orchestrator/admin_api/packing/document_response.h"
 

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "outbox/smtp_server.h"
+#include "outbox/transport.h"
 #include "process/options.h"
 
 namespace bookstore::orchestrator {

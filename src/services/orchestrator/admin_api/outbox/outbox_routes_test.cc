@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "outbox/change_feed.h"
-#include "outbox/order_link.h"
+#include "outbox/store.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {

@@ -2,7 +2,7 @@
 
 #include "absl/strings/escaping.h"
 #include "crypto/hash.h"
-#include "documents/receipt.h"
+#include "documents/documents.h"
 #include "json/json.h"
 
 namespace bookstore::orchestrator {

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "documents/shop.h"
+#include "documents/templates.h"
 #include "fulfilment/record.h"
 #include "http/message.h"
 #include "orchestrator/route_context.h"

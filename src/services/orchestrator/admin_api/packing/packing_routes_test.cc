@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "documents/documents.h"
 #include "documents/example.h"
-#include "documents/receipt.h"
 #include "orchestrator/admin_api/packing/document_response.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 

@@ -2,7 +2,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "money/currency.h"
 #include "money/money.h"
 
 namespace bookstore::orchestrator {

@@ -9,7 +9,7 @@
 #include "catalogue/files/import_file.h"
 #include "catalogue/import/book_validation.h"
 #include "catalogue/import/samples.h"
-#include "catalogue/tables/sample_table.h"
+#include "catalogue/tables/table_source.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::catalogue {

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <variant>
 
 #include "catalogue/book.h"
 
@@ -58,5 +60,42 @@ struct RowProblem {
   std::string reason;
   friend bool operator==(const RowProblem&, const RowProblem&) = default;
 };
+
+// Decides which offer a row refers to (docs/adr/0083). Pure functions.
+
+using BooksById = std::map<std::string, Book>;
+
+struct OfferMatch {
+  std::string id;                // Of the stored offer, or for the offer that the row creates.
+  const Book* stored = nullptr;  // Null if the offer does not exist.
+};
+
+// Returns the id of `row`. Without an id, that is the ISBN for new copies. For used copies, it is
+// the ISBN, the grade and a hash of the condition note, as in "9780306406157-good-1c9e03b2".
+std::string offer_id(const BookRow& row);
+
+// Finds the offer of `row` in `books`, which must include the stored books with the row's ISBN or
+// its offer_id(). A row without an id matches
+// - the new offer of its ISBN, if the row is new or has no condition;
+// - the used offer with the same grade and note, if the row is used;
+// - otherwise, if the row is only a stock count, the one offer that does not contradict it.
+// Returns a problem if several offers match.
+std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const BooksById& books);
+
+// Merges an imported row with the stored version of the same book. Pure functions, used by the
+// importer.
+
+// Fills the fields that `row` does not provide from `existing`, and gives the row the existing id.
+// A field in `row.replaced` counts as provided even if it is empty. A volume is not kept for
+// another series, nor a condition note for another condition.
+void merge_existing(BookRow& row, const Book& existing);
+
+// Returns the fields that a new book requires but `row` lacks, e.g. "title, price", or an empty
+// string if there are none.
+std::string missing_required_fields(const BookRow& row);
+
+// Describes the differences for a dry-run report, e.g. "price EUR 9.45 → EUR 945.00, authors Lewis
+// Carroll → none". Returns an empty string if there are none.
+std::string describe_changes(const Book& before, const Book& after);
 
 }  // namespace bookstore::catalogue

@@ -11,7 +11,7 @@
 #include "base/text/clean_text.h"
 #include "base/text/utf8.h"
 #include "catalogue/book_names.h"
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "catalogue/isbn.h"
 #include "catalogue/language.h"
 #include "catalogue/price.h"

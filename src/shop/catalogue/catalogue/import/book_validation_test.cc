@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 
 namespace bookstore::catalogue {
 namespace {

@@ -6,7 +6,7 @@
 #include "base/status.h"
 #include "catalogue/import/book_validation.h"
 #include "catalogue/import/import_batch.h"
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "postgres/decode.h"
 #include "postgres/transaction.h"
 

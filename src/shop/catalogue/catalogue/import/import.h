@@ -9,7 +9,6 @@
 #include "base/clock.h"
 #include "base/progress.h"
 #include "catalogue/import/book_source.h"
-#include "catalogue/import/import_report.h"
 #include "catalogue/store.h"
 #include "postgres/pool.h"
 

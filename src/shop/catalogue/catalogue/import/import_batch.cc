@@ -5,8 +5,7 @@
 #include <vector>
 
 #include "base/status.h"
-#include "catalogue/import/book_merge.h"
-#include "catalogue/import/offer_match.h"
+#include "catalogue/import/book_row.h"
 #include "postgres/decode.h"
 
 namespace bookstore::catalogue {

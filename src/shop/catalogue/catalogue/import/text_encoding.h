@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -18,5 +20,13 @@ struct DecodedText {
 // mark or no more invalid bytes than multi-byte sequences. Its invalid bytes are kept, so that the
 // importer rejects only the rows with invalid bytes.
 DecodedText decode_text(std::string bytes);
+
+// Text validation for CSV fields and catalogue request parameters.
+
+// Returns true if `text` is valid UTF-8 (RFC 3629) without ASCII control characters.
+bool printable(std::string_view text);
+
+// Returns the number of code points in `text`, or nullopt if it is not printable().
+std::optional<size_t> count_characters(std::string_view text);
 
 }  // namespace bookstore::catalogue

@@ -7,7 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "catalogue/price.h"
-#include "money/currency.h"
+#include "money/money.h"
 
 namespace bookstore::catalogue::onix {
 namespace {

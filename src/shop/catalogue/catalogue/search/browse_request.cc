@@ -9,7 +9,7 @@
 #include "base/text/clean_text.h"
 #include "catalogue/book_names.h"
 #include "catalogue/import/book_validation.h"
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "catalogue/language.h"
 #include "catalogue/price.h"
 

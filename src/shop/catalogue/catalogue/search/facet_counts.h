@@ -11,7 +11,7 @@
 #include "base/concurrency/worker_pool.h"
 #include "base/deadline.h"
 #include "base/expiring_map.h"
-#include "catalogue/search/filters.h"
+#include "catalogue/search/browse_request.h"
 #include "postgres/pool.h"
 
 namespace bookstore::catalogue {

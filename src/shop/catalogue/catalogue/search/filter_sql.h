@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalogue/search/filters.h"
+#include "catalogue/search/browse_request.h"
 #include "postgres/connection.h"
 #include "postgres/param.h"
 

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "catalogue/search/filters.h"
+#include "catalogue/search/browse_request.h"
 #include "catalogue/search/rank_fusion.h"
 #include "catalogue/search/series_match.h"
 #include "catalogue/search/text_match.h"

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "base/status.h"
-#include "catalogue/search/spelling.h"
+#include "catalogue/search/text_match.h"
 #include "postgres/decode.h"
 
 namespace bookstore::catalogue {

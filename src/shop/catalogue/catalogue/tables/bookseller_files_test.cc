@@ -8,7 +8,7 @@
 
 #include "base/text/utf8.h"
 #include "catalogue/import/book_validation.h"
-#include "catalogue/import/printable.h"
+#include "catalogue/import/text_encoding.h"
 #include "catalogue/tables/test_tables.h"
 
 namespace bookstore::catalogue {

@@ -37,4 +37,7 @@ std::string export_header();
 std::string export_record(const Book& book, std::optional<int64_t> stock,
                           std::string_view cover_url);
 
+// Opens data/catalogue.csv, which is compiled into the program. Thread-safe.
+std::unique_ptr<BookSource> open_sample_table();
+
 }  // namespace bookstore::catalogue

@@ -8,7 +8,6 @@
 #include "base/text/clean_text.h"
 #include "json/json.h"
 #include "validation/card.h"
-#include "validation/card_brand.h"
 
 namespace bookstore::checkout {
 namespace {

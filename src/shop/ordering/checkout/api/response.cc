@@ -5,7 +5,7 @@
 #include "causality/vector_clock.h"
 #include "checkout/api/cart_json.h"
 #include "json/json.h"
-#include "orders/cards/declines.h"
+#include "orders/cards/card_budget.h"
 
 namespace bookstore::checkout {
 namespace {

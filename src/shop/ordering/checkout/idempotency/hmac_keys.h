@@ -6,7 +6,7 @@
 
 #include "base/ip_address.h"
 #include "checkout/payment/card_facts.h"
-#include "keys/key_ring.h"
+#include "keys/platform_key.h"
 #include "orders/cards/card_attempts.h"
 #include "orders/store.h"
 

@@ -7,7 +7,7 @@
 #include "causality/history.h"
 #include "checkout/submission/submit.h"
 #include "checkout/validation/step_messages.h"
-#include "orders/history_writer.h"
+#include "orders/history.h"
 #include "telemetry/log.h"
 #include "telemetry/trace.h"
 

@@ -6,7 +6,7 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "checkout/context.h"
-#include "orders/history_writer.h"
+#include "orders/history.h"
 
 namespace bookstore::checkout {
 

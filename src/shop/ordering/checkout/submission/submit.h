@@ -4,8 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "base/concurrency/lease_worker.h"
 #include "causality/recorder.h"
 #include "checkout/context.h"
+#include "checkout/submission/clock_jump_guard.h"
 #include "executor_client/client.h"
 #include "orders/store.h"
 
@@ -38,5 +40,29 @@ bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
 // Parses the column submit_bytes. Returns DataLoss unless it is a Submit of this order.
 absl::StatusOr<contracts::executor::SubmitRequest> parse_stored_submit(
     const ids::OrderId& order_id, const std::string& submit_bytes);
+
+// Background task that finishes orders whose checkout was interrupted, as shown by an expired lease
+// (a request's time-limited right to process the order). It takes over up to 32 `submitting` orders
+// at a time and resends their stored Submit request to the executor. This repeats until the
+// executor has the order. Every 30 recovery intervals, it also rejects orders left `received` for
+// 10 minutes after their lease and reviews undecided for four days.
+//
+// Every orchestrator runs one; compare-and-set on the row resolves races between them.
+class LeaseRecovery {
+ public:
+  // Starts the thread. `context` must outlive this object. The destructor waits for the calls in
+  // flight, which all have timeouts.
+  explicit LeaseRecovery(Context& context);
+
+ private:
+  void take_over_expired();
+  void sweep();
+
+  Context& context_;
+  // Only the polling thread uses the next two.
+  ClockJumpGuard clock_jump_guard_;
+  base::SteadyMs sweep_at_ms_ = 0;
+  base::LeaseWorker leases_;
+};
 
 }  // namespace bookstore::checkout

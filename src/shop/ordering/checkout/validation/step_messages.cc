@@ -3,8 +3,8 @@
 #include "causality/history.h"
 #include "checkout/api/suggestion_json.h"
 #include "json/json.h"
-#include "orders/cards/declines.h"
-#include "rpc/error_detail.h"
+#include "orders/cards/card_budget.h"
+#include "rpc/call_context.h"
 
 namespace bookstore::checkout {
 namespace {

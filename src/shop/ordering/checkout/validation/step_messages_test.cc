@@ -4,7 +4,7 @@
 
 #include "gtest/gtest.h"
 #include "json/json.h"
-#include "rpc/error_detail.h"
+#include "rpc/call_context.h"
 
 namespace bookstore::checkout {
 namespace {

@@ -1,6 +1,7 @@
 #include "orders/cards/card_budget.h"
 
 #include <algorithm>
+#include <array>
 
 namespace bookstore::orders {
 
@@ -16,6 +17,32 @@ CardDecision decide_card(std::span<const UnconfirmedCard> cards, size_t cards_ma
     return {CardDecision::Kind::kExhausted, std::min(left_ms, kCardBudgetWindowMs)};
   }
   return {CardDecision::Kind::kPending};
+}
+
+namespace {
+
+// Codes that help a buyer to correct the form or are as unspecific as card_declined.
+constexpr auto kDeclineCodesForBuyers = std::to_array<std::string_view>(
+    {"authentication_failed", "do_not_honor", "expired_card", "incorrect_cvc", "incorrect_number",
+     "insufficient_funds", "invalid_expiry", "invalid_holder_name", "processing_error"});
+
+bool indicates_fraud(std::string_view code) {
+  return code == "fraudulent" || code == "lost_card" || code == "stolen_card";
+}
+
+}  // namespace
+
+std::string_view decline_code_for_buyer(std::string_view decline_code) {
+  return std::ranges::count(kDeclineCodesForBuyers, decline_code) > 0 ? decline_code
+                                                                      : "card_declined";
+}
+
+std::string_view decline_reason(std::string_view decline_code) {
+  return indicates_fraud(decline_code) ? decline_code : decline_code_for_buyer(decline_code);
+}
+
+std::string_view reason_for_buyer(std::string_view reason) {
+  return indicates_fraud(reason) ? "card_declined" : reason;
 }
 
 }  // namespace bookstore::orders

@@ -1,6 +1,6 @@
-#include "orders/cards/declines.h"
-
 #include <gtest/gtest.h>
+
+#include "orders/cards/card_budget.h"
 
 namespace bookstore::orders {
 namespace {

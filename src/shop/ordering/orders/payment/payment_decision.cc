@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "orders/cards/declines.h"
+#include "orders/cards/card_budget.h"
 #include "orders/order.h"
 
 namespace bookstore::orders {

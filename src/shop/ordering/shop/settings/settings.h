@@ -3,9 +3,12 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -105,5 +108,26 @@ bool needs_region(const Settings& settings, const Zone& zone, const Destination&
 std::optional<int32_t> tax_rate_for(const Settings& settings, const Zone& zone,
                                     const Destination& destination, std::string_view binding,
                                     base::WallMs now_ms);
+
+// The settings that a process currently uses. A request calls current() once, so that a reload
+// cannot change its prices halfway. Thread-safe.
+class ActiveSettings {
+ public:
+  explicit ActiveSettings(Settings settings) { use(std::move(settings)); }
+
+  std::shared_ptr<const Settings> current() const {
+    const std::lock_guard lock(mutex_);
+    return current_;
+  }
+  void use(Settings settings) {
+    auto next = std::make_shared<const Settings>(std::move(settings));
+    const std::lock_guard lock(mutex_);
+    current_ = std::move(next);
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::shared_ptr<const Settings> current_;
+};
 
 }  // namespace bookstore::shop

@@ -13,7 +13,7 @@
 #include "catalogue/book_names.h"
 #include "catalogue/price.h"
 #include "markup/markdown.h"
-#include "money/currency.h"
+#include "money/money.h"
 #include "shop/settings/field.h"
 #include "validation/country.h"
 

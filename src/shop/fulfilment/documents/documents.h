@@ -1,0 +1,82 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "documents/templates.h"
+#include "fulfilment/record.h"
+#include "json/fwd.h"
+
+namespace bookstore::documents {
+
+// The content of the e-mails to buyers. All functions are pure and thread-safe.
+
+enum class MailKind : uint8_t {
+  kConfirmation,
+  kNotCompleted,
+  kShipment,
+  kRefund,
+  kWithdrawal,
+  kOrderLink,
+};
+// "confirmation", "not_completed", "shipment", "refund", "withdrawal" or "order_link".
+std::string_view to_text(MailKind kind);
+std::optional<MailKind> mail_kind_from_text(std::string_view text);
+
+// UTF-8 without any transfer encoding. Lines end in "\n" and have no length limit.
+struct Mail {
+  std::string subject;  // Has no control characters.
+  std::string text;
+  std::string html;
+};
+
+// Renders a mail in `record.language`, or in the shop's default language if that has no texts.
+// `detail` is the shipment's id for kShipment, the refund's id for kRefund and the link's URL for
+// kOrderLink; other kinds ignore it. kOrderLink reads only `record.language`. Returns NotFound if
+// `record` lacks the shipment, the refund or the withdrawal.
+absl::StatusOr<Mail> render_mail(const Shop& shop, MailKind kind, const fulfilment::Record& record,
+                                 std::string_view detail = {});
+
+// The receipt of a completed order. All functions are pure and thread-safe.
+
+// Returns the schema Receipt of openapi.json. An anonymised order has no `buyer` and no
+// `shipping_address`.
+json::Object receipt_json(const Shop& shop, const fulfilment::Record& record);
+
+// Returns a printable page in `language`, or in `record.language` if that is empty. The shop's
+// default language replaces one without texts.
+std::string receipt_html(const Shop& shop, const fulfilment::Record& record,
+                         std::string_view language = {});
+
+// Return the schemas Seller and PostalAddress of openapi.json.
+json::Object seller_json(const shop::Seller& seller);
+json::Object postal_address_json(const orders::ShippingAddress& recipient);
+
+// The documents for packing orders. All functions are pure and thread-safe.
+
+using Isbns = std::map<std::string, std::string>;  // By book id. Lacks the books that have none.
+
+struct Packing {
+  std::vector<fulfilment::Record> records;
+  Isbns isbns;
+  std::vector<std::string> damaged_ids = {};  // Of the orders that could not be read.
+};
+
+// Returns the schema PackingOrder of openapi.json for each order that has copies to ship.
+json::Array packing_json(const Packing& packing);
+
+// The next two return a printable page with the copies that are left to ship. They leave out an
+// order that has none, is damaged, is disputed (B5) or has an unmatched refund (B4), and name it on
+// the screen. `language` is the operator's; the shop's default language replaces one without texts.
+
+// Sums the copies of each book over the orders.
+std::string pick_list_html(const Shop& shop, Packing packing, std::string_view language);
+// Has one sheet per order, in the buyer's language and without prices.
+std::string packing_slips_html(const Shop& shop, Packing packing, std::string_view language);
+
+}  // namespace bookstore::documents

@@ -1,0 +1,145 @@
+#include "fulfilment/record.h"
+
+#include <algorithm>
+
+#include "base/backoff.h"
+
+namespace bookstore::fulfilment {
+namespace {
+
+void add_part(shop::Part& sum, const shop::Part& part, int sign = 1) {
+  sum.gross_minor += sign * part.gross_minor;
+  sum.tax_minor += sign * part.tax_minor;
+}
+
+// Returns the goods of all lines, then their delivery shares.
+std::vector<shop::Part> paid_parts(const Record& record) {
+  const std::vector<orders::Line>& lines = record.order.lines;
+  std::vector<shop::Part> parts(2 * lines.size());
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const orders::LineParts& stored = lines[i].parts;
+    parts[i] = {stored.goods_minor, stored.goods_tax_minor};
+    parts[lines.size() + i] = {stored.delivery_minor, stored.delivery_tax_minor};
+  }
+  shop::refund_amount(parts, record.written_off_minor);
+  return parts;
+}
+
+LineBalance line_balance(const Record& record, const orders::Line& line, shop::Part goods,
+                         shop::Part delivery) {
+  LineBalance balance{.goods_left = goods, .delivery_left = delivery};
+  for (const Shipment& shipment : record.shipments) {
+    for (const ShipmentLine& shipped : shipment.lines) {
+      if (shipped.book_id == line.book_id) balance.shipped += shipped.quantity;
+    }
+  }
+  for (const Refund& refund : record.refunds) {
+    for (const RefundPart& part : refund.parts) {
+      if (part.book_id != line.book_id) continue;
+      balance.refunded_unshipped += part.unshipped;
+      balance.returned += part.returned;
+      add_part(balance.goods_left, part.goods, -1);
+      add_part(balance.delivery_left, part.delivery, -1);
+    }
+  }
+  balance.to_ship = line.quantity - balance.shipped - balance.refunded_unshipped;
+  balance.returnable = balance.shipped - balance.returned;
+  return balance;
+}
+
+}  // namespace
+
+std::string_view to_text(Status status) {
+  constexpr std::string_view kNames[] = {"unshipped", "partly_shipped", "shipped", "canceled"};
+  return kNames[static_cast<size_t>(status)];
+}
+
+std::string_view to_text(RefundStatus status) {
+  constexpr std::string_view kNames[] = {"requested", "unknown", "pending",
+                                         "succeeded", "failed",  "paid_outside"};
+  return kNames[static_cast<size_t>(status)];
+}
+
+std::string_view to_text(DisputeStatus status) {
+  constexpr std::string_view kNames[] = {"open", "won", "lost"};
+  return kNames[static_cast<size_t>(status)];
+}
+
+Balance balance_of(const Record& record) {
+  Balance balance;
+  uint32_t to_ship = 0;
+  const std::vector<orders::Line>& lines = record.order.lines;
+  const std::vector<shop::Part> paid = paid_parts(record);
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const LineBalance& left =
+        balance.lines.emplace_back(line_balance(record, lines[i], paid[i], paid[lines.size() + i]));
+    to_ship += left.to_ship;
+    add_part(balance.refundable, left.goods_left);
+    add_part(balance.refundable, left.delivery_left);
+    add_part(balance.delivery_refundable, left.delivery_left);
+  }
+  for (const Refund& refund : record.refunds) add_part(balance.refunded, refund.amount);
+  if (record.shipments.empty()) {
+    balance.status = to_ship > 0 ? Status::kUnshipped : Status::kCanceled;
+  } else {
+    balance.status = to_ship > 0 ? Status::kPartlyShipped : Status::kShipped;
+  }
+  balance.disputed = std::ranges::any_of(record.disputes, [](const Dispute& dispute) {
+    return dispute.status != DisputeStatus::kWon;
+  });
+  return balance;
+}
+
+namespace {
+
+constexpr base::Backoff kSyncRetryBackoff{.initial_ms = 1'000, .max_ms = 60'000};
+// Polling replaces webhooks that are lost or not configured.
+constexpr base::Backoff kSyncPollBackoff{.initial_ms = 1'000, .max_ms = 3'600'000};
+
+}  // namespace
+
+ProviderChanges compare_with_provider(const Record& record, const ProviderState& state) {
+  ProviderChanges changes;
+  for (const Refund& refund : record.refunds) {
+    if (refund.attempts.empty()) continue;
+    const auto newest =
+        std::ranges::find(state.attempts, refund.attempts.back().id, &AttemptState::attempt_id);
+    if (newest == state.attempts.end() || newest->status <= refund.status) continue;
+    Refund& changed = changes.refunds.emplace_back(refund);
+    changed.status = newest->status;
+    changed.failure = newest->status == RefundStatus::kFailed ? newest->failure : "";
+  }
+  if (!std::ranges::is_permutation(record.unmatched_refunds, state.unmatched))
+    changes.unmatched = state.unmatched;
+  for (const Dispute& dispute : state.disputes) {
+    const auto known = std::ranges::find(record.disputes, dispute.id, &Dispute::id);
+    if (known == record.disputes.end() ||
+        (dispute.status != known->status && dispute.status != DisputeStatus::kOpen &&
+         known->status != DisputeStatus::kWon))
+      changes.disputes.push_back(dispute);
+  }
+  return changes;
+}
+
+std::optional<base::DurationMs> next_sync_delay_ms(const Record& record, int64_t tries) {
+  if (record.order.state != orders::State::kCompleted) {
+    if (orders::terminal(record.order.state)) return std::nullopt;
+    return kSyncPollBackoff.delay_ms(tries);
+  }
+  const auto has_refund = [&](RefundStatus status) {
+    return std::ranges::count(record.refunds, status, &Refund::status) > 0;
+  };
+  const bool blocked = !record.unmatched_refunds.empty() || balance_of(record).disputed;
+  if (has_refund(RefundStatus::kRequested) && !blocked) return sync_retry_delay_ms(tries);
+  if (has_refund(RefundStatus::kRequested) || has_refund(RefundStatus::kUnknown) ||
+      has_refund(RefundStatus::kPending) || !record.unmatched_refunds.empty() ||
+      std::ranges::count(record.disputes, DisputeStatus::kOpen, &Dispute::status) > 0)
+    return kSyncPollBackoff.delay_ms(tries);
+  return std::nullopt;
+}
+
+base::DurationMs sync_retry_delay_ms(int64_t tries) {
+  return kSyncRetryBackoff.delay_ms(tries);
+}
+
+}  // namespace bookstore::fulfilment

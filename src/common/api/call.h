@@ -31,7 +31,9 @@ inline constexpr base::DurationMs kReadTimeoutMs = 1'000;
 // One read or command for an operator, a quote, an order or its payment.
 inline constexpr base::DurationMs kCommandTimeoutMs = 5'000;
 
-struct Deferred {};
+struct Deferred {
+  bool shed = false;  // Call::dispatch() has responded with `overloaded`.
+};
 
 using Result = absl::StatusOr<http::Response>;
 using JsonResult = absl::StatusOr<json::Value>;
@@ -81,8 +83,10 @@ class Call : public http::ForwardingExchange, public std::enable_shared_from_thi
   // shed, responds with `overloaded` and destroys `handler` without calling it.
   template <class Handler>
   Deferred dispatch(Handler handler) {
-    submit([handler = std::move(handler)](Call& call) mutable { call.reply(handler(call)); });
-    return {};
+    const bool submitted =
+        submit([handler = std::move(handler)](Call& call) mutable { call.reply(handler(call)); });
+    if (!submitted) reply(problem("overloaded"));
+    return {.shed = !submitted};
   }
 
   // Respond with the result of a handler. A database error is logged (rate-limited). On an admin
@@ -105,7 +109,8 @@ class Call : public http::ForwardingExchange, public std::enable_shared_from_thi
       : ForwardingExchange(std::move(exchange)), route_(route) {}
 
  private:
-  virtual void submit(std::function<void(Call&)> task) = 0;
+  // Returns false if the task is shed.
+  virtual bool submit(std::function<void(Call&)> task) = 0;
   virtual void log_database_error(const absl::Status& status) const = 0;
 
   const Route& route_;

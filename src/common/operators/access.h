@@ -61,6 +61,7 @@ class Access {
   void set_file_token(const crypto::Secret& file_token);
 
   Authenticator& authenticator() { return authenticator_; }
+  const Authenticator& authenticator() const { return authenticator_; }
   Session begin_session() { return Session::begin(clock_.wall_ms(), random_); }
   // Ends a session immediately in this process, and in the others after their next read.
   void end_session(const Session& session);

@@ -1,4 +1,4 @@
-#include "orchestrator/payments_api/payment_options.h"
+#include "orchestrator/payment_options.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

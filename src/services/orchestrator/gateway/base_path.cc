@@ -1,4 +1,4 @@
-#include "orchestrator/storefront/base_path.h"
+#include "orchestrator/gateway/base_path.h"
 
 #include <atomic>
 #include <memory>

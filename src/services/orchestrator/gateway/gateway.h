@@ -1,46 +1,60 @@
 #pragma once
 
-#include <string>
+#include <functional>
 #include <vector>
 
-#include "http/router.h"
-#include "orchestrator/route_context.h"
+#include "api/call.h"
+#include "base/concurrency/worker_pool.h"
+#include "failure_policy/adaptive_limit.h"
+#include "http/server.h"
+#include "orchestrator/gateway/operator_auth.h"
+#include "orchestrator/gateway/request_limits.h"
 
 namespace bookstore::orchestrator {
 
-// Registers the operators' routes on an http::Router, each behind authentication and the scope that
-// auth/route_access.cc lists for it. Requests that change state are recorded in the audit log.
+// Serves routes as they are declared (api/route.h). A request passes these steps in order:
+//  1. the request limits, first so that a rejected request causes no other work;
+//  2. the check for unknown query parameters;
+//  3. the route's own middleware, if any;
+//  4. for an operator route, the scope and the audit log;
+//  5. the dispatch to a thread that may block.
+// Handlers need not set `Cache-Control: no-store`: http::Server adds it to every response without
+// that header.
 //
-// A handler runs only for an authorised request; other requests get 401 or 403 (see
-// auth/admin_auth.h). If there is no admin token, no route is registered. Handlers need
-// not set `Cache-Control: no-store`: http::Server adds it to every response without that header.
-//
-// Not thread-safe; use it before the server starts. The registered routes do not refer to this
-// object, so it may be destroyed after registration.
-class AdminRouter {
+// Not thread-safe; use it before the server starts. The served routes do not refer to this object.
+class Gateway {
  public:
-  // `router` must outlive this object, and `context` must outlive the router's server.
-  AdminRouter(http::Router& router, const RouteContext& context)
-      : router_(router), context_(context) {}
+  // Threads for blocking work, with their database connections.
+  struct Workers {
+    postgres::Pool& pool;
+    base::WorkerPool& threads;
+    // Sheds tasks by traffic class when their latency rises. If null, only a full queue does.
+    failure_policy::AdaptiveLimit* limit = nullptr;
+  };
+  // The targets must outlive all requests.
+  struct Config {
+    Authentication auth;
+    Workers general, catalogue, quotes;  // See api::Dispatch.
+    // While checkouts are shed for lack of CPU, browsing gets fewer threads.
+    std::function<bool()> checkouts_are_shed;
+  };
 
-  // Registers a handler that runs on the HTTP thread and must not block. The parameters are those
-  // of http::Router::add(). CHECK-fails unless auth/route_access.cc lists the route.
-  void add(std::string method, std::string pattern, http::Handler handler,
-           std::vector<std::string> produces = {"application/json"});
+  // `router` must outlive this object, and `metrics` the router's server.
+  Gateway(http::Router& router, Config config, const LimitOptions& limits,
+          telemetry::Registry& metrics);
 
-  // Like add(), but the handler runs on a database thread and may block. The response is 503
-  // `overloaded` if those threads are overloaded.
-  void add_blocking(std::string method, std::string pattern, http::Handler handler,
-                    std::vector<std::string> produces = {"application/json"});
+  // Adds `routes` to the router, except for the operator routes if those are disabled. CHECK-fails
+  // if the router has an /admin route that was added in another way.
+  void serve(const api::Routes& routes);
 
-  // CHECK-fails if the router has an /admin route that was not registered through this object.
-  // Call it after all routes are registered.
-  void check_no_unauthenticated_routes() const;
+  // Returns the server's rule for the routes served so far that declare a larger body.
+  http::BodyLimitOverride body_limits() const;
 
  private:
   http::Router& router_;
-  const RouteContext& context_;
-  std::vector<http::Route> routes_;
+  const Config config_;
+  const RequestLimits with_limits_;
+  std::vector<const api::Route*> served_;
 };
 
 }  // namespace bookstore::orchestrator

@@ -1,4 +1,4 @@
-#include "orchestrator/limits/limit_options.h"
+#include "orchestrator/gateway/limit_options.h"
 
 #include "absl/strings/str_cat.h"
 #include "configuration/option_table.h"

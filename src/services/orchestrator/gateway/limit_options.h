@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "api/route.h"
 #include "process/options.h"
 #include "resilience/token_buckets.h"
 
@@ -12,19 +13,10 @@ namespace bookstore::orchestrator {
 
 using resilience::Rate;
 
-// The kinds of request for which each client has a token bucket. Indexes kRateLimitNames.
-enum RequestKind : size_t {
-  kCheckoutRequest,
-  kSearchRequest,
-  kBrowseRequest,
-  kOrderRequest,
-  kKeyLookupRequest,
-  kOrderLinkRequest,
-  kFailedAuthentication,
-  kRequestKinds
-};
+// The number of token buckets per client.
+inline constexpr size_t kRequestKinds = static_cast<size_t>(api::Limit::kNone);
 
-// In the options --NAME-rate and --NAME-burst, in metrics and in logs.
+// By api::Limit. In the options --NAME-rate and --NAME-burst, in metrics and in logs.
 inline constexpr std::array<std::string_view, kRequestKinds> kRateLimitNames = {
     "checkout", "search", "browse", "order", "key-lookup", "order-link", "failed-auth"};
 
@@ -34,9 +26,9 @@ struct LimitOptions {
   LimitOptions();  // With the defaults.
   explicit LimitOptions(const process::Options& values);
 
-  std::array<Rate, kRequestKinds> rates;
-  int64_t client_concurrency;  // Running requests of one kind.
-  int64_t client_connections;  // Enforced by the HTTP server.
+  std::array<Rate, kRequestKinds> rates;  // By api::Limit.
+  int64_t client_concurrency;             // Running requests of one kind.
+  int64_t client_connections;             // Enforced by the HTTP server.
   int64_t client_streams;
   int64_t order_streams;
   int64_t streams;      // Of all clients. 0 selects the default.

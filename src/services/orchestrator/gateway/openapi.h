@@ -3,19 +3,16 @@
 #include <string>
 #include <string_view>
 
-#include "http/router.h"
-#include "json/fwd.h"
+#include "api/call.h"
 
 namespace bookstore::orchestrator {
 
-// Returns the compiled-in text of openapi.json. The responses and headers that the server and
-// router add to every route appear once, under "x-every-route".
-std::string_view openapi_document();
-// Returns the complete OpenAPI 3.1 document, with "x-every-route" merged into every operation.
-// Thread-safe.
-const json::Value& openapi();
+// Returns the compiled-in text of schemas.json, which is an OpenAPI document without paths.
+std::string_view schemas_text();
 
-// Registers GET /openapi.json, which names `base_path` as the server unless it is empty.
-void add_openapi_route(http::Router& router, const std::string& base_path);
+// Adds GET /openapi.json. Its OpenAPI 3.1 document consists of schemas.json and the declarations in
+// `routes`, so call this last. The document names `base_path` as the server unless it is empty.
+// CHECK-fails if a declaration has an unknown schema, header or problem, or invalid JSON.
+void add_openapi_route(api::Routes& routes, const std::string& base_path);
 
 }  // namespace bookstore::orchestrator

@@ -1,4 +1,4 @@
-#include "orchestrator/middleware/openapi.h"
+#include "orchestrator/gateway/openapi.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,20 +1,17 @@
-#include "orchestrator/auth/admin_auth.h"
+#include "orchestrator/gateway/operator_auth.h"
 
 #include <algorithm>
-#include <functional>
 #include <string>
 #include <utility>
 
-#include "json/json.h"
-#include "orchestrator/auth/audited_exchange.h"
-#include "orchestrator/auth/bearer.h"
-#include "orchestrator/middleware/problems.h"
+#include "api/request_headers.h"
+#include "checkout/api/card_number.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
-using ExchangePtr = std::shared_ptr<http::Exchange>;
+constexpr size_t kAuditTargetBytesMax = 64;  // The longest valid target is a book id.
 
 // Returns the value of the cookie `name` (RFC 6265, 4.2), or an empty string if it is absent.
 std::string_view cookie_of(const http::Request& request, std::string_view name) {
@@ -31,130 +28,181 @@ std::string_view cookie_of(const http::Request& request, std::string_view name) 
   return "";
 }
 
-std::optional<operators::Identity> identify_operator(const RouteContext& context,
-                                                     const http::Request& request) {
-  if (context.operator_access == nullptr) return std::nullopt;
-  const operators::Authenticator& authenticator = context.operator_access->authenticator();
-  const base::WallMs now_ms = context.clock.wall_ms();
-  if (const auto secret = bearer_token(request.header("Authorization")))
-    return authenticator.verify_token(*secret, now_ms);
-  return authenticator.verify_cookie(cookie_of(request, authenticator.cookie_name()), now_ms);
+absl::StatusOr<operators::Identity> authenticate_operator(const Authentication& auth,
+                                                          const api::Route& route,
+                                                          const http::Request& request) {
+  auto caller = identify_operator(auth.access, request, auth.clock.wall_ms());
+  if (caller && (!caller->session || route.caller == api::Caller::kOperator))
+    return *std::move(caller);
+  if (!api::bearer_token(request.header("Authorization"))) return api::problem("token_missing");
+  telemetry::Throttle("operator_authentication_failed", "", 10'000, /*max_lines=*/10)
+      .log(telemetry::Level::kWarning, {{"client", auth.trusted_proxies.client_address(request)}});
+  return api::problem("token_wrong");
 }
 
-void respond_unauthenticated(const RouteContext& context, http::Exchange& exchange) {
-  const bool missing = !bearer_token(exchange.request().header("Authorization"));
-  if (!missing) {
-    telemetry::Throttle("operator_authentication_failed", "", 10'000, /*max_lines=*/10)
-        .log(telemetry::Level::kWarning,
-             {{"client", context.trusted_proxies.client_address(exchange.request())}});
+absl::Status authorize_operator(const operators::Identity& caller, const api::Route& route,
+                                const http::Request& request) {
+  if (caller.session && route.method != "GET" && request.header(kConsoleHeader).empty())
+    return api::problem("console_header_missing");
+  if (route.scope == api::kAnyScope || caller.token.has_scope(route.scope)) return absl::OkStatus();
+  return api::problem("scope_missing", "The token '" + caller.token.name + "' needs the scope '" +
+                                           std::string(route.scope) + "'.");
+}
+
+// Returns the audit entry for a request, without a result. The target consists of the path
+// parameters. The query and the body are omitted, because they may contain personal data. A
+// parameter that contains a card number is masked.
+operators::AuditEntry audit_entry_for(const Authentication& auth, const api::Route& route,
+                                      const http::Request& request, const operators::Token& token) {
+  std::string target;
+  const std::string_view pattern = route.path;
+  for (size_t at = pattern.find('{'); at != pattern.npos; at = pattern.find('{', at + 1)) {
+    const std::string name(pattern.substr(at + 1, pattern.find('}', at) - at - 1));
+    const std::string& value = request.path_param(name);
+    if (!target.empty()) target += "/";
+    // Encoding keeps control characters and invalid UTF-8 from the database and the terminal.
+    target += checkout::contains_card_number(value) ? "[card number]" : http::percent_encode(value);
   }
-  http::Response response = error_response(exchange, missing ? "token_missing" : "token_wrong");
-  if (missing) response.headers.set("WWW-Authenticate", "Bearer realm=\"bookstore operators\"");
-  exchange.respond(std::move(response));
-}
-
-bool is_safe_method(const http::Request& request) {
-  return request.method == "GET" || request.method == "HEAD";
+  return {.actor = "token:" + token.name,
+          .client_address = auth.trusted_proxies.client_address(request),
+          .action = std::string(route.audit),
+          .target = target.substr(0, kAuditTargetBytesMax)};
 }
 
 // Returns the Set-Cookie value; an empty `value` deletes the cookie. Without Max-Age, the browser
 // discards the cookie when it is closed.
-std::string session_cookie(const RouteContext& context, const http::Request& request,
+std::string session_cookie(const Authentication& auth, const http::Request& request,
                            const std::string& value) {
-  const bool secure = context.trusted_proxies.is_https(request);
-  return context.operator_access->authenticator().cookie_name() + "=" + value + "; Path=/admin" +
+  const bool secure = auth.trusted_proxies.is_https(request);
+  return auth.access->authenticator().cookie_name() + "=" + value + "; Path=/admin" +
          (value.empty() ? "; Max-Age=0" : "") + "; HttpOnly; SameSite=Strict" +
          (secure ? "; Secure" : "");
 }
 
-std::string renewed_cookie(const RouteContext& context, const http::Request& request,
-                           const operators::Identity& caller) {
-  return session_cookie(context, request,
-                        context.operator_access->authenticator().issue_cookie(
-                            caller.token, *caller.session, context.clock.wall_ms()));
+std::string renewed_cookie(const Authentication& auth, const api::Call& call,
+                           const operators::Session& session) {
+  return session_cookie(
+      auth, call.request(),
+      auth.access->authenticator().issue_cookie(call.token(), session, auth.clock.wall_ms()));
 }
 
-void open_session(const RouteContext& context, http::Exchange& exchange,
-                  operators::Identity caller) {
-  caller.session = context.operator_access->begin_session();
-  exchange.respond(
-      {.status = 204,
-       .headers = {{"Set-Cookie", renewed_cookie(context, exchange.request(), caller)}}});
+// Signing in needs the token, so that a session cannot extend its absolute lifetime.
+constexpr api::Route kCreateSession{
+    .method = "POST",
+    .path = "/admin/v1/session",
+    .id = "createSession",
+    .summary = "Sign in",
+    .description =
+        "Exchanges an operator's token, sent as `Authorization: Bearer`, for a session cookie that "
+        "is valid under `/admin` for 12 hours, or until it has not been renewed for 30 minutes.\n\n"
+        "As CSRF protection, requests that change state and authenticate with the cookie must also "
+        "send the `Bookstore-Console` header with any value.",
+    .caller = api::Caller::kOperatorToken,
+    .scope = api::kAnyScope,
+    .audit = "session.sign_in",
+    .dispatch = api::Dispatch::kNone,
+    .responses = {{.status = 204,
+                   .description = "The session was created.",
+                   .headers = {"Set-Cookie"}}},
+};
+
+http::Response open_session(const Authentication& auth, api::Call& call) {
+  return {204, {{"Set-Cookie", renewed_cookie(auth, call, auth.access->begin_session())}}};
 }
+
+constexpr api::Route kGetSession{
+    .method = "GET",
+    .path = "/admin/v1/session",
+    .id = "getSession",
+    .summary = "Check the session",
+    .description =
+        "Returns the name and scopes of the token. With a session cookie, also restarts the idle "
+        "timeout by setting a new cookie. The console calls this on startup and on user input.",
+    .scope = api::kAnyScope,
+    .audit = "session.read",
+    .dispatch = api::Dispatch::kNone,
+    .responses = {{200, "The request is authenticated.", "OperatorToken"}},
+};
 
 // Only this route restarts the idle timeout. The console calls it on user input, so that its
 // background requests do not keep an unattended session alive.
-void show_session(const RouteContext& context, http::Exchange& exchange,
-                  const operators::Identity& caller) {
-  const operators::Token& token = caller.token;
+api::Result show_session(const Authentication& auth, api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto caller,
+                             authenticate_operator(auth, call.route(), call.request()));
   http::Response response = http::json_response(
-      200, json::Object{{"name", token.name},
-                        {"scopes", json::Array(token.scopes.begin(), token.scopes.end())}});
+      200,
+      json::Object{{"name", caller.token.name}, {"scopes", json::encode(caller.token.scopes)}});
   if (caller.session)
-    response.headers.set("Set-Cookie", renewed_cookie(context, exchange.request(), caller));
-  exchange.respond(std::move(response));
+    response.headers.set("Set-Cookie", renewed_cookie(auth, call, *caller.session));
+  return response;
 }
 
-void close_session(const RouteContext& context, http::Exchange& exchange,
-                   const operators::Identity& caller) {
-  if (caller.session) context.operator_access->end_session(*caller.session);
-  exchange.respond({.status = 204,
-                    .headers = {{"Set-Cookie", session_cookie(context, exchange.request(), "")}}});
+constexpr api::Route kDeleteSession{
+    .method = "DELETE",
+    .path = "/admin/v1/session",
+    .id = "deleteSession",
+    .summary = "Sign out",
+    .description = "Ends the session on all orchestrators and clears the cookie in the browser.",
+    .scope = api::kAnyScope,
+    .audit = "session.sign_out",
+    .dispatch = api::Dispatch::kNone,
+    .responses = {{.status = 204,
+                   .description = "The session cookie was cleared.",
+                   .headers = {"Set-Cookie"}}},
+};
+
+api::Result close_session(const Authentication& auth, api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto caller,
+                             authenticate_operator(auth, call.route(), call.request()));
+  if (caller.session) auth.access->end_session(*caller.session);
+  return http::Response{204, {{"Set-Cookie", session_cookie(auth, call.request(), "")}}};
 }
 
 }  // namespace
 
-bool is_operator(const RouteContext& context, const http::Request& request) {
-  return identify_operator(context, request).has_value();
+std::optional<operators::Identity> identify_operator(const operators::Access* access,
+                                                     const http::Request& request,
+                                                     base::WallMs now_ms) {
+  if (access == nullptr) return std::nullopt;
+  const operators::Authenticator& authenticator = access->authenticator();
+  if (const auto secret = api::bearer_token(request.header("Authorization")))
+    return authenticator.verify_token(*secret, now_ms);
+  return authenticator.verify_cookie(cookie_of(request, authenticator.cookie_name()), now_ms);
 }
 
-bool has_scope(const RouteContext& context, const http::Request& request, std::string_view scope) {
-  const auto caller = identify_operator(context, request);
-  return caller && caller->token.has_scope(scope);
-}
-
-std::optional<operators::Identity> authorize_operator(const RouteContext& context,
-                                                      const RouteAccess& access,
-                                                      http::Exchange& exchange) {
-  const http::Request& request = exchange.request();
-  auto caller = identify_operator(context, request);
-  if (!caller || (caller->session && !access.accepts_cookie)) {
-    respond_unauthenticated(context, exchange);
-    return std::nullopt;
-  }
-  const bool lacks_header =
-      caller->session && !is_safe_method(request) && request.header(kConsoleHeader).empty();
-  if (!lacks_header && (access.scope.empty() || caller->token.has_scope(access.scope)))
-    return caller;
-  operators::Access& operator_access = *context.operator_access;
-  if (operator_access.authenticator().admit_unscoped_request(caller->token,
-                                                             context.clock.wall_ms())) {
-    operators::AuditEntry entry = audit_entry_for(context, request, access, caller->token);
-    entry.result = "denied";
-    operator_access.record(std::move(entry));
-  }
-  if (lacks_header) {
-    respond_error(exchange, "console_header_missing");
-  } else {
-    respond_error(exchange, "scope_missing",
-                  "The token '" + caller->token.name + "' needs the scope '" +
-                      std::string(access.scope) + "'.");
-  }
-  return std::nullopt;
-}
-
-void add_session_routes(AdminRouter& router, const RouteContext& context) {
-  const auto add = [&](const char* method, auto handle) {
-    router.add(method, "/admin/v1/session", [&context, handle](const ExchangePtr& exchange) {
-      const auto caller = identify_operator(context, exchange->request());
-      if (!caller)
-        return respond_unauthenticated(context, *exchange);  // Revoked since the router's check.
-      handle(context, *exchange, *caller);
-    });
+absl::StatusOr<AdmittedOperator> admit_operator(const Authentication& auth, const api::Route& route,
+                                                const http::Request& request) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto caller, authenticate_operator(auth, route, request));
+  const operators::Token& token = caller.token;
+  // Limits the entries that a token can cause without having a scope.
+  const auto may_record = [&] {
+    return auth.access->authenticator().admit_unscoped_request(token, auth.clock.wall_ms());
   };
-  add("POST", open_session);
-  add("GET", show_session);
-  add("DELETE", close_session);
+  if (absl::Status denial = authorize_operator(caller, route, request); !denial.ok()) {
+    if (!may_record()) return denial;
+    operators::AuditEntry entry = audit_entry_for(auth, route, request, token);
+    entry.result = "denied";
+    auth.access->record(std::move(entry));
+    return denial;
+  }
+  if (route.method == "GET") return AdmittedOperator{token};
+  const bool is_scoped = route.scope != api::kAnyScope;
+  if (is_scoped && auth.access->pending_entries() >= operators::Access::kPendingMax) {
+    return api::problem("overloaded",
+                        "Changes are rejected until the audit log can be written again.");
+  }
+  if (!is_scoped && !may_record()) {
+    if (&route == &kDeleteSession) return AdmittedOperator{token};  // Signing out must always work.
+    return api::problem("rate_limited", "This token has made too many sign-ins or denied requests.",
+                        {}, 60'000);
+  }
+  return AdmittedOperator{token, audit_entry_for(auth, route, request, token)};
+}
+
+void add_session_routes(api::Routes& routes, const Authentication& auth) {
+  routes.add(kCreateSession, open_session, auth);
+  routes.add(kGetSession, show_session, auth);
+  routes.add(kDeleteSession, close_session, auth);
 }
 
 }  // namespace bookstore::orchestrator

@@ -1,14 +1,13 @@
 #pragma once
 
 #include <optional>
-#include <string_view>
 
-#include "http/router.h"
-#include "operators/authenticator.h"
-#include "orchestrator/admin_api/admin_router.h"
-#include "orchestrator/auth/route_access.h"
-#include "orchestrator/route_context.h"
+#include "api/call.h"
+#include "http/trusted_proxies.h"
+#include "operators/access.h"
 
+// The authentication and authorisation of operators. The functions do not block and are
+// thread-safe.
 namespace bookstore::orchestrator {
 
 // CSRF protection: a cookie-authenticated request that changes state must carry this header.
@@ -16,23 +15,39 @@ namespace bookstore::orchestrator {
 // allows. SameSite=Strict is not enough, because all ports of a host count as the same site.
 inline constexpr char kConsoleHeader[] = "Bookstore-Console";
 
-// The functions below do not block and are thread-safe.
+// What identifies the sender of a request. The targets must outlive all requests.
+struct Authentication {
+  // Operators' tokens and the audit log. Null disables the operator routes.
+  operators::Access* access;
+  const keys::CustomerTokens& customer_tokens;
+  const http::TrustedProxies& trusted_proxies;
+  const base::Clock& clock;
+};
 
-// Returns the caller if the request may use the route. Otherwise responds with 401 (no token and no
-// valid session) or 403 (invalid token, missing scope or missing kConsoleHeader). The denial of a
-// valid credential is recorded in the audit log. `context.operator_access` must not be null.
-std::optional<operators::Identity> authorize_operator(const RouteContext& context,
-                                                      const RouteAccess& access,
-                                                      http::Exchange& exchange);
+// Returns the caller if the request has an active token of any scope, or no bearer token and a
+// valid session cookie. Check the scope before granting access to data. `access` may be null.
+std::optional<operators::Identity> identify_operator(const operators::Access* access,
+                                                     const http::Request& request,
+                                                     base::WallMs now_ms);
+inline bool is_operator(const operators::Access* access, const http::Request& request,
+                        base::WallMs now_ms) {
+  return identify_operator(access, request, now_ms).has_value();
+}
 
-// Returns true if the request has an active token of any scope, or no bearer token and a valid
-// session cookie. Use has_scope() to grant access to data.
-bool is_operator(const RouteContext& context, const http::Request& request);
-// Like is_operator(), but also requires the token to have `scope`.
-bool has_scope(const RouteContext& context, const http::Request& request, std::string_view scope);
+struct AdmittedOperator {
+  operators::Token token;
+  // Set if the request must be recorded. It has no result yet.
+  std::optional<operators::AuditEntry> audit;
+};
 
-// Registers POST (sign in), GET (describe the token and restart the idle timeout) and DELETE (sign
-// out) /admin/v1/session. The console signs in with a token and uses the cookie afterwards.
-void add_session_routes(AdminRouter& router, const RouteContext& context);
+// Returns the caller if the request may use the operator route. Otherwise returns a problem with
+// the status 401 (no token and no valid session), 403 (invalid token, missing scope or missing
+// kConsoleHeader), or 429 or 503 (the audit log cannot take the entry). The denial of a valid
+// credential is recorded in the audit log. `auth.access` must not be null.
+absl::StatusOr<AdmittedOperator> admit_operator(const Authentication& auth, const api::Route& route,
+                                                const http::Request& request);
+
+// Adds /admin/v1/session. The console signs in with a token and uses the cookie afterwards.
+void add_session_routes(api::Routes& routes, const Authentication& auth);
 
 }  // namespace bookstore::orchestrator

@@ -1,4 +1,4 @@
-#include "orchestrator/auth/admin_auth.h"
+#include "orchestrator/gateway/operator_auth.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -42,7 +42,7 @@ class AdminAuthTest : public ::testing::Test {
   static constexpr char kSession[] = "/admin/v1/session";
   base::FakeClock clock_;
   Platform platform_{kNoDatabase, clock_};
-  operators::Access& access_ = *platform_.backends.context.operator_access;
+  operators::Access& access_ = *platform_.backends.operator_access;
   const std::string cookie_ = sign_in(platform_.router, operator_bearer());
 };
 

@@ -1,4 +1,4 @@
-#include "orchestrator/limits/request_limits.h"
+#include "orchestrator/gateway/request_limits.h"
 
 #include <dlfcn.h>
 #include <gmock/gmock.h>
@@ -8,8 +8,8 @@
 #include <deque>
 
 #include "absl/strings/str_cat.h"
-#include "orchestrator/limits/request_slots.h"
-#include "orchestrator/middleware/request_headers.h"
+#include "api/request_headers.h"
+#include "orchestrator/gateway/request_slots.h"
 #include "tests/fakes/base/fake_clock.h"
 #include "tests/fakes/orchestrator/platform.h"
 
@@ -25,15 +25,18 @@ constexpr char kLoopbackClient[] = "127.0.0.1";
 class RequestLimitsTest : public ::testing::Test {
  protected:
   void start() {
-    ASSERT_TRUE(context_.limits.finalize().ok());
-    for (const http::Route& route : platform_.router.routes()) {
-      router_.add(route.method, route.pattern, [this](std::shared_ptr<http::Exchange> exchange) {
-        if (!hold_) return exchange->respond({.status = 200});
-        held_.push_back(std::move(exchange));
-      });
+    ASSERT_TRUE(limits_.finalize().ok());
+    const http::Handler handler = [this](std::shared_ptr<http::Exchange> exchange) {
+      if (!hold_) return exchange->respond({.status = 200});
+      held_.push_back(std::move(exchange));
+    };
+    const RequestLimits with_limits = make_request_limits(limits_, auth_, metrics_);
+    for (const api::Routes::Entry& entry : platform_.routes.entries()) {
+      router_.add(std::string(entry.route->method), std::string(entry.route->path),
+                  with_limits(entry, handler));
     }
-    add_request_limits(router_, context_, metrics_);
   }
+  Rate& rate(api::Limit limit) { return limits_.rates[static_cast<size_t>(limit)]; }
   ~RequestLimitsTest() override {
     while (!held_.empty()) take_held();
   }
@@ -64,8 +67,8 @@ class RequestLimitsTest : public ::testing::Test {
 
   base::FakeClock clock_;
   Platform platform_{kNoDatabase, clock_};
-  RouteContext context_ = platform_.backends.context;
-  LimitOptions& limits_ = context_.limits;
+  const Authentication auth_ = platform_.backends.gateway_config().auth;
+  LimitOptions limits_;
   telemetry::Registry metrics_;
   http::Router router_;
   bool hold_ = false;
@@ -100,7 +103,7 @@ TEST_F(RequestLimitsTest, EveryPublicRouteHasARateLimit) {
 }
 
 TEST_F(RequestLimitsTest, ClientIsIpv4AddressOrIpv6Network) {
-  limits_.rates[kCheckoutRequest].burst = 1;
+  rate(api::Limit::kCheckout).burst = 1;
   start();
   for (const auto& [first, same] :
        {std::pair("2001:db8:0:1::1", "2001:db8:0:1:ffff::2"),
@@ -112,7 +115,7 @@ TEST_F(RequestLimitsTest, ClientIsIpv4AddressOrIpv6Network) {
 }
 
 TEST_F(RequestLimitsTest, ForwardedAddressCountsOnlyBehindTrustedProxy) {
-  limits_.rates[kCheckoutRequest].burst = 1;
+  rate(api::Limit::kCheckout).burst = 1;
   start();
   EXPECT_EQ(checkout_status(kLoopbackClient, {{"X-Forwarded-For", kPupil}}), 200);
   EXPECT_EQ(checkout_status(kLoopbackClient, {{"X-Forwarded-For", absl::StrCat("::1, ", kPupil)}}),
@@ -130,7 +133,7 @@ TEST_F(RequestLimitsTest, DisabledClientLimitsRejectNoRequest) {
 }
 
 TEST_F(RequestLimitsTest, LongSearchQueryCostsMoreTokens) {
-  limits_.rates[kSearchRequest].burst = 10;
+  rate(api::Limit::kSearch).burst = 10;
   start();
   const auto search = [&](size_t bytes) {
     return serve(router_, {.method = "GET",
@@ -146,7 +149,7 @@ TEST_F(RequestLimitsTest, LongSearchQueryCostsMoreTokens) {
 }
 
 TEST_F(RequestLimitsTest, InvalidCredentialsAreLimitedButValidOnesPass) {
-  limits_.rates[kFailedAuthentication].burst = 2;
+  rate(api::Limit::kFailedAuthentication).burst = 2;
   start();
   const http::Headers wrong = {{"Authorization", "Bearer wrong"}};
   EXPECT_EQ(status(kPupil, "/admin/v1/orders", wrong), 200);
@@ -156,19 +159,19 @@ TEST_F(RequestLimitsTest, InvalidCredentialsAreLimitedButValidOnesPass) {
   EXPECT_EQ(status(kPupil, "/v1/customers/me/orders", wrong), 429);
 
   const std::string token =
-      context_.customer_tokens.issue("cus_01J0000000000000000000000A", clock_.wall_ms());
+      auth_.customer_tokens.issue("cus_01J0000000000000000000000A", clock_.wall_ms());
   EXPECT_EQ(status(kPupil, "/v1/customers/me/orders", {{"Authorization", "Bearer " + token}}), 200);
   EXPECT_EQ(status(kPupil, "/admin/v1/orders", {{"Authorization", operator_bearer()}}), 200);
   EXPECT_EQ(checkout_status(kPupil, wrong), 200);
 }
 
 TEST_F(RequestLimitsTest, OrderLinkRequestsHaveOwnLimitAndLinkIsValidCredential) {
-  limits_.rates[kOrderLinkRequest].burst = limits_.rates[kFailedAuthentication].burst = 1;
+  rate(api::Limit::kOrderLink).burst = rate(api::Limit::kFailedAuthentication).burst = 1;
   start();
   EXPECT_EQ(send(kPupil, "/v1/order-links", {}, "POST")->response().status, 200);
   EXPECT_EQ(send(kPupil, "/v1/order-links", {}, "POST")->response().status, 429);
   const std::string link =
-      context_.customer_tokens.issue_link({"ord_01J0000000000000000000000A"}, clock_.wall_ms());
+      auth_.customer_tokens.issue_link({"ord_01J0000000000000000000000A"}, clock_.wall_ms());
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(status(kPupil, "/v1/customers/me/orders", {{"Authorization", "Bearer " + link}}),
               200);
@@ -227,7 +230,7 @@ TEST_F(RequestLimitsTest, CustomerGetsAStreamAfterStrangersHaveFilledTheOrdersLi
   ASSERT_TRUE(opens_stream(kPupil, 1));
   ASSERT_FALSE(opens_stream(kOtherPupil, 1));
   const std::string token =
-      context_.customer_tokens.issue("cus_" + std::string(26, '1'), context_.clock.wall_ms());
+      auth_.customer_tokens.issue("cus_" + std::string(26, '1'), auth_.clock.wall_ms());
   EXPECT_FALSE(send(kOtherPupil, order_path(1) + "/events", {{"Authorization", "Bearer " + token}})
                    ->has_response());
 }
@@ -239,8 +242,8 @@ TEST_F(RequestLimitsTest, LongPollWithoutSlotIsServedWithoutWaiting) {
   for (const char* client : {kPupil, kOtherPupil})
     send(client, order_path(1), {{"Prefer", "wait=30"}});
   ASSERT_EQ(held_.size(), 2u);
-  EXPECT_EQ(preferred_wait_ms(held_[0]->request().headers), 30'000);
-  EXPECT_EQ(preferred_wait_ms(held_[1]->request().headers), std::nullopt);
+  EXPECT_EQ(api::preferred_wait_ms(held_[0]->request().headers), 30'000);
+  EXPECT_EQ(api::preferred_wait_ms(held_[1]->request().headers), std::nullopt);
 }
 
 TEST_F(RequestLimitsTest, LastConnectionsAreReservedForOperatorsAndProbes) {

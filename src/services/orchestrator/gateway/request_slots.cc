@@ -1,4 +1,4 @@
-#include "orchestrator/limits/request_slots.h"
+#include "orchestrator/gateway/request_slots.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -32,7 +32,7 @@ void RequestSlots::release_stream(Client client, const std::string& order_id) {
   if (client) decrement_count(streams_by_client_, *client);
 }
 
-RequestSlots::Verdict RequestSlots::acquire(Client client, RequestKind kind, Start start) {
+RequestSlots::Verdict RequestSlots::acquire(Client client, api::Limit kind, Start start) {
   if (is_full()) return Verdict::kOverloaded;
   if (client && options_.client_concurrency > 0) {
     ClientRequests& own = requests_by_client_[{*client, kind}];
@@ -51,7 +51,7 @@ RequestSlots::Verdict RequestSlots::acquire(Client client, RequestKind kind, Sta
   return Verdict::kRun;
 }
 
-RequestSlots::Start RequestSlots::release(Client client, RequestKind kind) {
+RequestSlots::Start RequestSlots::release(Client client, api::Limit kind) {
   if (client && options_.client_concurrency > 0) {
     ClientRequests& own = requests_by_client_.at({*client, kind});
     if (!own.queued.empty()) {

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "orchestrator/limits/limit_options.h"
+#include "orchestrator/gateway/limit_options.h"
 
 namespace bookstore::orchestrator {
 
@@ -34,9 +34,9 @@ class RequestSlots {
   // are left.
   enum class Verdict { kRun, kQueued, kQueueFull, kOverloaded };
   // Takes a slot for any other request.
-  Verdict acquire(Client client, RequestKind kind, Start start);
+  Verdict acquire(Client client, api::Limit kind, Start start);
   // Frees a slot, or passes it to the client's oldest queued request and returns that.
-  [[nodiscard]] Start release(Client client, RequestKind kind);
+  [[nodiscard]] Start release(Client client, api::Limit kind);
 
   int64_t streams() const { return streams_; }
 
@@ -51,7 +51,7 @@ class RequestSlots {
   int64_t streams_ = 0, running_ = 0, queued_ = 0;
   std::map<uint64_t, int64_t> streams_by_client_;
   std::map<std::string, int64_t> streams_by_order_;
-  std::map<std::pair<uint64_t, RequestKind>, ClientRequests> requests_by_client_;
+  std::map<std::pair<uint64_t, api::Limit>, ClientRequests> requests_by_client_;
 };
 
 }  // namespace bookstore::orchestrator

@@ -1,12 +1,12 @@
 // Calls every route of the router with every kind of credential. The expectations are written by
-// hand and must not be derived from route_access.cc.
+// hand and must not be derived from the declarations.
 #include <gtest/gtest.h>
 
 #include <map>
 #include <set>
 
 #include "crypto/hash.h"
-#include "orchestrator/auth/admin_auth.h"
+#include "orchestrator/gateway/operator_auth.h"
 #include "tests/fakes/orchestrator/platform.h"
 
 namespace bookstore::orchestrator {
@@ -198,7 +198,7 @@ class RouteAccessTest : public ::testing::Test {
 
   base::SystemClock clock_;
   Platform platform_{kNoDatabase, clock_};
-  operators::Access& access_ = *platform_.backends.context.operator_access;
+  operators::Access& access_ = *platform_.backends.operator_access;
 };
 
 TEST_F(RouteAccessTest, EveryRoutePermitsExactlyTheExpectedCallers) {

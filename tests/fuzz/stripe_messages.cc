@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "expect.h"
-#include "orchestrator/payments_api/stripe_event.h"
+#include "ordering_routes/stripe_event.h"
 #include "payment/stripe/requests.h"
 #include "payment/stripe/responses.h"
 
@@ -26,10 +26,10 @@ void read(std::string_view input) {
     FUZZ_EXPECT(read_payment_method_request((*method)->id).ok() && (*method)->last4.size() == 4);
   if (const auto error = parse_error(input)) FUZZ_EXPECT(!error->decline_code.empty());
 
-  orchestrator::read_stripe_event(input, false);
+  ordering_routes::read_stripe_event(input, false);
   const crypto::Secret secrets[] = {crypto::Secret(std::string_view("whsec_fuzz"))};
-  FUZZ_EXPECT(orchestrator::check_stripe_signature(input, "{}", secrets, 0) ==
-              orchestrator::StripeSignature::kInvalid);
+  FUZZ_EXPECT(ordering_routes::check_stripe_signature(input, "{}", secrets, 0) ==
+              ordering_routes::StripeSignature::kInvalid);
 }
 
 }  // namespace

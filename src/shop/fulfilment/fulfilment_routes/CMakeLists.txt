@@ -1,1 +1,7 @@
 # The HTTP routes and the workers of paid orders.
+bookstore_library(NAME fulfilment_routes LAYER 7
+  HDRS refund_worker.h routes.h
+  SRCS fulfilment_routes.cc packing_routes.cc paid_order_routes.cc refund_worker.cc sandbox_route.cc
+  DEPS api base checkout_core contracts crypto documents documents_core failure_policy fulfilment fulfilment_core
+       ordering_routes postgres rpc shop_core telemetry
+  EXTERNAL absl)

@@ -1,27 +1,101 @@
-#include "orchestrator/admin_api/fulfilment/fulfilment_routes.h"
-
 #include <algorithm>
-#include <functional>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "checkout/pricing.h"
+#include "fulfilment/plan.h"
 #include "fulfilment/record_json.h"
 #include "fulfilment/store.h"
-#include "orchestrator/admin_api/action_request.h"
-#include "orchestrator/admin_api/fulfilment/fulfilment_request.h"
-#include "orchestrator/admin_api/fulfilment/refund_worker.h"
-#include "orchestrator/auth/audited_exchange.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
+#include "fulfilment_routes/routes.h"
+#include "ordering_routes/order_request.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
 namespace {
 
-// With the database calls, a request ends before the 10 s timeout of bookstorectl.
-constexpr base::DurationMs kFreshListTimeoutMs = 4'000;
+using ordering_routes::order_id_of;
+using ordering_routes::read_body_fields;
 
-base::Deadline fulfilment_deadline(const RouteContext& context) {
-  return context.deadline_after(RouteContext::kAdminTimeoutMs);
+// With the database calls, a request ends before the 10 s timeout of the CLI.
+constexpr base::DurationMs kFreshListTimeoutMs = 4'000;
+constexpr size_t kFulfilmentLinesMax = 100;
+constexpr int64_t kFulfilmentCopiesMax = 99;
+
+// --- Request bodies. Invalid fields are recorded in the reader. ---
+
+// Calls `read(reader, book_id, quantity)` for each element of `lines`, if that field is present.
+template <class Read>
+void read_fulfilment_lines(checkout::FieldReader& reader, const Read& read) {
+  if (reader.find("lines") == nullptr) return;
+  const json::Array* const lines = reader.array("lines", 1, kFulfilmentLinesMax);
+  for (size_t i = 0; lines != nullptr && i < lines->size(); ++i) {
+    auto line = reader.element("lines", i, (*lines)[i]);
+    if (!line) continue;
+    const std::string book_id = line->code("book_id", 64);
+    read(*line, book_id, static_cast<uint32_t>(line->integer("quantity", 1, kFulfilmentCopiesMax)));
+    line->reject_unknown_fields();
+  }
+}
+
+// The URL becomes a link in pages and e-mails, so other schemes such as javascript: are unsafe.
+bool is_tracking_url(const std::string& url) {
+  const size_t host = absl::StartsWithIgnoreCase(url, "https://")  ? 8
+                      : absl::StartsWithIgnoreCase(url, "http://") ? 7
+                                                                   : url.size();
+  return host < url.size() && std::ranges::all_of(url, absl::ascii_isgraph);
+}
+
+// Returns nullopt if the field is absent or is not a boolean, which is also recorded as an error.
+std::optional<bool> read_optional_flag(checkout::FieldReader& reader, std::string_view name) {
+  const json::Value* const value = reader.find(name);
+  if (value == nullptr) return std::nullopt;
+  if (value->is_bool()) return value->get_bool();
+  reader.reject(name, "wrong_type", "Must be true or false.");
+  return std::nullopt;
+}
+
+std::string read_provider_refund_id(checkout::FieldReader& reader) {
+  return reader.code("provider_refund_id", 255);
+}
+
+fulfilment::ShipmentRequest read_shipment_request(checkout::FieldReader& reader) {
+  // Tracking data are read as codes, because a parcel number can look like a card number.
+  fulfilment::ShipmentRequest request{
+      .carrier = reader.text("carrier", 100),
+      .tracking_number = reader.optional_code("tracking_number", 100),
+      .tracking_url = reader.optional_code("tracking_url", 500)};
+  if (!request.tracking_url.empty() && !is_tracking_url(request.tracking_url))
+    reader.reject("tracking_url", "invalid", "Must be an http or https URL without spaces.");
+  read_fulfilment_lines(reader, [&](auto&, const std::string& book_id, uint32_t quantity) {
+    request.lines.push_back({book_id, quantity});
+  });
+  return request;
+}
+
+// A preview needs no reason.
+fulfilment::RefundRequest read_refund_request(checkout::FieldReader& reader, bool preview) {
+  fulfilment::RefundRequest request;
+  request.reason = preview ? reader.optional_text("reason", 500) : reader.text("reason", 500);
+  request.all = read_optional_flag(reader, "all").value_or(false);
+  request.restock = read_optional_flag(reader, "restock").value_or(false);
+  request.delivery = read_optional_flag(reader, "delivery").value_or(false);
+  read_fulfilment_lines(reader, [&](auto& line, const std::string& book_id, uint32_t quantity) {
+    request.lines.push_back({book_id, quantity, read_optional_flag(line, "returned"),
+                             read_optional_flag(line, "restock").value_or(false)});
+  });
+  const bool by_amount = reader.find("amount") != nullptr;
+  const bool by_line = reader.find("lines") != nullptr || request.delivery;
+  if (by_amount) request.amount_minor = reader.integer("amount", 1, shop::kAmountMaxMinor);
+  if (by_amount + by_line + request.all != 1) {
+    reader.reject(request.all ? "all" : "amount", "invalid",
+                  "Give exactly one of: all; lines, delivery or both; amount.");
+  }
+  if (request.restock && !request.all)
+    reader.reject("restock", "invalid", "Applies only to `all`. Each line has its own `restock`.");
+  if (reader.find("provider_refund_id") != nullptr) {
+    request.provider_refund_id = read_provider_refund_id(reader);
+    if (!by_amount) reader.reject("provider_refund_id", "invalid", "Applies only to `amount`.");
+  }
+  return request;
 }
 
 int64_t read_order_version(checkout::FieldReader& reader) {
@@ -34,184 +108,291 @@ std::string canonical_body_of(const http::Request& request) {
   return body.ok() ? json::write_canonical(*body) : "";
 }
 
-// Returns the Idempotency-Key, or responds with an error and returns nullopt.
-std::optional<std::string> require_idempotency_key(http::Exchange& exchange) {
-  const std::string_view key = exchange.request().header("Idempotency-Key");
+absl::StatusOr<std::string> require_idempotency_key(const api::Call& call) {
+  const std::string_view key = call.request().header("Idempotency-Key");
   if (checkout::valid_idempotency_key(key)) return std::string(key);
-  respond_error(exchange, key.empty() ? "idempotency_key_missing" : "idempotency_key_invalid", "",
-                {{"header:Idempotency-Key", key.empty() ? "required" : "invalid",
-                  "Send 1 to 255 visible ASCII characters, such as a UUID."}});
-  return std::nullopt;
+  return api::problem(key.empty() ? "idempotency_key_missing" : "idempotency_key_invalid", "",
+                      {{"header:Idempotency-Key", key.empty() ? "required" : "invalid",
+                        "Send 1 to 255 visible ASCII characters, such as a UUID."}});
 }
 
-void respond_outcome(const RouteContext& context, http::Exchange& exchange,
-                     const absl::StatusOr<fulfilment::Outcome>& outcome, int status) {
-  if (!outcome.ok()) return respond_database_error(exchange, outcome.status());
-  if (outcome->rejection) return respond_rejection(exchange, *outcome->rejection);
+// --- Responses ---
+
+// Returns the rejection's problem, which names the field if the rejection has one.
+absl::Status rejection_problem(const fulfilment::Rejection& rejection) {
+  std::vector<http::ProblemError> errors;
+  if (!rejection.pointer.empty())
+    errors.push_back({rejection.pointer, std::string(rejection.code), rejection.detail});
+  return api::problem(rejection.problem, rejection.detail, errors);
+}
+
+api::Result outcome_response(api::Call& call, const absl::StatusOr<fulfilment::Outcome>& outcome,
+                             int status) {
+  BOOKSTORE_RETURN_IF_ERROR(outcome.status());
+  if (outcome->rejection) return rejection_problem(*outcome->rejection);
   json::Object body;
   if (!outcome->id.empty()) body["id"] = outcome->id;
-  if (status != 200) extend_audit_target(exchange, outcome->id);
-  body["fulfilment"] = fulfilment::fulfilment_json(outcome->record, context.clock.wall_ms());
-  exchange.respond(http::json_response(status, body));
+  if (status != 200) call.extend_audit_target(outcome->id);
+  body["fulfilment"] = fulfilment::fulfilment_json(outcome->record, call.clock().wall_ms());
+  return http::json_response(status, body);
 }
 
-// Returns the record of a completed order, or responds with an error and returns nullopt.
-std::optional<fulfilment::Record> require_completed_record(const RouteContext& context,
-                                                           http::Exchange& exchange,
-                                                           const ids::OrderId& order_id) {
-  auto record = fulfilment::read_record(context.pool, order_id, fulfilment_deadline(context));
-  if (record.ok() && record->order.state == orders::State::kCompleted) return *std::move(record);
-  if (record.ok() || absl::IsNotFound(record.status())) {
-    respond_error(exchange, record.ok() ? "order_not_completed" : "no_such_order");
-  } else {
-    respond_database_error(exchange, record.status());
-  }
-  return std::nullopt;
+// --- Routes ---
+
+constexpr api::Response kWrongState{
+    409, "The order's state does not allow the request. Nothing was changed."};
+
+constexpr api::Route kGetFulfilment{
+    .method = "GET",
+    .path = "/admin/v1/orders/{id}/fulfilment",
+    .id = "getFulfilment",
+    .summary = "Get an order's shipments and refunds",
+    .description =
+        "Returns the shipments, refunds and disputes of a completed order, and what is left to "
+        "ship and refund.",
+    .scope = operators::kRead,
+    .audit = "order.read",
+    .parameters = {{"id", "OrderId"}},
+    .responses = {{200, "The order's fulfilment.", "Fulfilment"}, kWrongState},
+    .problems = {"no_such_order", "order_not_completed"},
+};
+
+api::JsonResult show_fulfilment(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto record, read_completed_record(call, order_id));
+  return json::Value(fulfilment::fulfilment_json(record, call.clock().wall_ms()));
 }
 
-void show_fulfilment(const RouteContext& context, http::Exchange& exchange,
-                     const ids::OrderId& order_id) {
-  const auto record = require_completed_record(context, exchange, order_id);
-  if (!record) return;
-  exchange.respond(
-      http::json_response(200, fulfilment::fulfilment_json(*record, context.clock.wall_ms())));
-}
+constexpr api::Route kCreateShipment{
+    .method = "POST",
+    .path = "/admin/v1/orders/{id}/shipments",
+    .id = "createShipment",
+    .summary = "Record a shipment",
+    .description =
+        "Records that some or all copies were shipped. The buyer can no longer cancel the order.",
+    .scope = operators::kOrders,
+    .audit = "order.ship",
+    .parameters =
+        {{"id", "OrderId"},
+         {.name = "Idempotency-Key",
+          .schema =
+              R"({"type": "string", "minLength": 1, "maxLength": 255, "pattern": "^[!-~]+$"})",
+          .description = "A unique key for each intended shipment of this order. A repeat with the "
+                         "same body returns the first id and changes nothing.",
+          .required = true}},
+    .body = {"ShipmentRequest"},
+    .responses =
+        {{201, "The shipment is recorded.", "FulfilmentResult"},
+         kWrongState,
+         {422,
+          "A field is invalid or exceeds what is left, or the key was used for another request."}},
+    .problems = {"idempotency_key_missing", "idempotency_key_invalid", "no_such_order",
+                 "order_not_completed", "stale_version", "action_refused", "order_disputed",
+                 "key_reused"},
+};
 
-void post_shipment(const RouteContext& context, http::Exchange& exchange,
-                   const ids::OrderId& order_id) {
-  const std::string body = canonical_body_of(exchange.request());
+api::Result post_shipment(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
+  const std::string body = canonical_body_of(call.request());
   fulfilment::Target target{order_id};
   fulfilment::ShipmentRequest request;
-  const bool valid = read_body_fields(exchange, [&](checkout::FieldReader& reader) {
+  BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
     target.version = read_order_version(reader);
     request = read_shipment_request(reader);
-  });
-  if (!valid) return;
-  const auto key = require_idempotency_key(exchange);
-  if (!key) return;
-  respond_outcome(
-      context, exchange,
-      fulfilment::ship(context.pool, target, {*key, body}, request, fulfilment_deadline(context)),
-      201);
+  }));
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string key, require_idempotency_key(call));
+  return outcome_response(
+      call, fulfilment::ship(call.pool(), target, {key, body}, request, call.deadline()), 201);
 }
 
-void preview_refund(const RouteContext& context, http::Exchange& exchange,
-                    const fulfilment::Target& target, const fulfilment::RefundRequest& request) {
-  extend_audit_target(exchange, "preview");
-  const auto record = require_completed_record(context, exchange, target.order_id);
-  if (!record) return;
-  if (const auto stale = fulfilment::check_version(*record, target.version))
-    return respond_rejection(exchange, *stale);
-  const auto planned = fulfilment::plan_refund(*record, request);
+api::Result preview_refund(api::Call& call, const fulfilment::Target& target,
+                           const fulfilment::RefundRequest& request) {
+  call.extend_audit_target("preview");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto record, read_completed_record(call, target.order_id));
+  if (const auto stale = fulfilment::check_version(record, target.version))
+    return rejection_problem(*stale);
+  const auto planned = fulfilment::plan_refund(record, request);
   if (const auto* rejection = std::get_if<fulfilment::Rejection>(&planned))
-    return respond_rejection(exchange, *rejection);
+    return rejection_problem(*rejection);
   const shop::Part& amount = std::get<fulfilment::RefundPlan>(planned).refund.amount;
-  exchange.respond(http::json_response(
-      200, json::Object{{"amount", fulfilment::money_json(*record, amount.gross_minor)},
-                        {"tax", fulfilment::money_json(*record, amount.tax_minor)}}));
+  return http::json_response(
+      200, json::Object{{"amount", fulfilment::money_json(record, amount.gross_minor)},
+                        {"tax", fulfilment::money_json(record, amount.tax_minor)}});
 }
 
-void post_refund(const RouteContext& context, http::Exchange& exchange,
-                 const ids::OrderId& order_id) {
-  const std::string body = canonical_body_of(exchange.request());
+constexpr api::Route kCreateRefund{
+    .method = "POST",
+    .path = "/admin/v1/orders/{id}/refunds",
+    .id = "createRefund",
+    .summary = "Refund an order",
+    .description =
+        "Records a refund and restocks in one transaction. The provider pays it afterwards. An "
+        "open withdrawal is closed once a copy is returned and none is left to ship.",
+    .scope = operators::kOrders,
+    .audit = "order.refund",
+    .parameters =
+        {{"id", "OrderId"},
+         {"Idempotency-Key",
+          R"({"type": "string", "minLength": 1, "maxLength": 255, "pattern": "^[!-~]+$"})",
+          "A unique key for each intended refund of this order. A repeat with the same body "
+          "returns the first id and changes nothing. Required unless `preview` is true."}},
+    .body = {"RefundRequest"},
+    .responses =
+        {{200, "The preview.", "RefundPreview"},
+         {202, "The refund is recorded.", "FulfilmentResult"},
+         kWrongState,
+         {422,
+          "A field is invalid or exceeds what is left, or the key was used for another request."}},
+    .problems = {"idempotency_key_missing", "idempotency_key_invalid", "no_such_order",
+                 "order_not_completed", "stale_version", "action_refused", "order_disputed",
+                 "key_reused"},
+};
+
+api::Result post_refund(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
+  const std::string body = canonical_body_of(call.request());
   fulfilment::Target target{order_id};
   fulfilment::RefundRequest request;
   bool preview = false;
-  const bool valid = read_body_fields(exchange, [&](checkout::FieldReader& reader) {
+  BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
     target.version = read_order_version(reader);
     preview = read_optional_flag(reader, "preview").value_or(false);
     request = read_refund_request(reader, preview);
-  });
-  if (!valid) return;
-  if (preview) return preview_refund(context, exchange, target, request);
-  const auto key = require_idempotency_key(exchange);
-  if (!key) return;
-  respond_outcome(
-      context, exchange,
-      fulfilment::refund(context.pool, target, {*key, body}, request, fulfilment_deadline(context)),
-      202);
+  }));
+  if (preview) return preview_refund(call, target, request);
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string key, require_idempotency_key(call));
+  return outcome_response(
+      call, fulfilment::refund(call.pool(), target, {key, body}, request, call.deadline()), 202);
 }
 
-void post_withdrawal_closure(const RouteContext& context, http::Exchange& exchange,
-                             const ids::OrderId& order_id) {
+constexpr api::Route kCloseWithdrawal{
+    .method = "POST",
+    .path = "/admin/v1/orders/{id}/withdrawal/close",
+    .id = "closeWithdrawal",
+    .summary = "Close a withdrawal",
+    .description = "Closes the buyer's open withdrawal without a refund.",
+    .scope = operators::kOrders,
+    .audit = "withdrawal.close",
+    .parameters = {{"id", "OrderId"}},
+    .body = {"OrderVersionRequest"},
+    .responses = {{200, "The action succeeded.", "FulfilmentResult"}, kWrongState},
+    .problems = {"no_such_order", "order_not_completed", "stale_version", "action_refused"},
+};
+
+api::Result post_withdrawal_closure(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
   fulfilment::Target target{order_id};
-  if (!read_body_fields(exchange,
-                        [&](auto& reader) { target.version = read_order_version(reader); }))
-    return;
-  respond_outcome(context, exchange,
-                  fulfilment::close_withdrawal(context.pool, target, fulfilment_deadline(context)),
-                  200);
+  BOOKSTORE_RETURN_IF_ERROR(
+      read_body_fields(call, [&](auto& reader) { target.version = read_order_version(reader); }));
+  return outcome_response(call, fulfilment::close_withdrawal(call.pool(), target, call.deadline()),
+                          200);
 }
 
-void apply_refund_action(const RouteContext& context, http::Exchange& exchange,
-                         const fulfilment::Target& target, const std::string& refund_id,
-                         fulfilment::RefundAction action) {
+api::Result apply_refund_action(const RefundServices& services, api::Call& call,
+                                const fulfilment::Target& target, const std::string& refund_id,
+                                fulfilment::RefundAction action) {
   const auto act = [&] {
-    return fulfilment::act_on_refund(context.pool, target, refund_id, action,
-                                     fulfilment_deadline(context));
+    return fulfilment::act_on_refund(call.pool(), target, refund_id, action, call.deadline());
   };
   const auto outcome = act();
   if (!outcome.ok() || !outcome->rejection ||
       outcome->rejection->code != fulfilment::kCodeNotListed)
-    return respond_outcome(context, exchange, outcome, 200);
+    return outcome_response(call, outcome, 200);
   // If the list changes anything, the version is stale and the operator must decide again (B3).
-  const auto synced = sync_refunds(context, outcome->record, kFreshListTimeoutMs);
+  const auto synced = sync_refunds(services, outcome->record, kFreshListTimeoutMs);
   if (!synced.ok()) {
-    return respond_error(exchange, "payment_unavailable",
-                         "The provider's refunds could not be listed. Nothing was changed.");
+    return api::problem("payment_unavailable",
+                        "The provider's refunds could not be listed. Nothing was changed.");
   }
   action.provider_listed = true;
-  respond_outcome(context, exchange, act(), 200);
+  return outcome_response(call, act(), 200);
 }
 
-void post_refund_action(const RouteContext& context, fulfilment::RefundAction::Kind kind,
-                        const std::shared_ptr<http::Exchange>& exchange) {
-  const std::string refund_id(exchange->request().path_param("id"));
+constexpr api::Route kRetryRefund{
+    .method = "POST",
+    .path = "/admin/v1/refunds/{id}/retry",
+    .id = "retryRefund",
+    .summary = "Retry a refund",
+    .description =
+        "Starts a new attempt to pay a `failed` or `unknown` refund. After `unknown`, 24 hours "
+        "must have passed, and the provider is read again first.",
+    .scope = operators::kOrders,
+    .audit = "refund.retry",
+    .parameters = {{"id", "string"}},
+    .body = {"OrderVersionRequest"},
+    .responses = {{200, "The action succeeded.", "FulfilmentResult"}, kWrongState},
+    .problems = {"no_such_refund", "order_not_completed", "stale_version", "action_refused",
+                 "order_disputed", "payment_unavailable"},
+};
+
+constexpr api::Route kRecordRefundPaidOutside{
+    .method = "POST",
+    .path = "/admin/v1/refunds/{id}/paid-outside",
+    .id = "recordRefundPaidOutside",
+    .summary = "Record a refund as paid outside",
+    .description =
+        "Records that a `failed` or `unknown` refund was paid by other means. After `unknown`, 24 "
+        "hours must have passed, and the provider is read again first.",
+    .scope = operators::kOrders,
+    .audit = "refund.paid_outside",
+    .parameters = {{"id", "string"}},
+    .body = {"OrderVersionRequest"},
+    .responses = {{200, "The action succeeded.", "FulfilmentResult"}, kWrongState},
+    .problems = {"no_such_refund", "order_not_completed", "stale_version", "action_refused",
+                 "payment_unavailable"},
+};
+
+constexpr api::Route kAssignRefund{
+    .method = "POST",
+    .path = "/admin/v1/refunds/{id}/assign",
+    .id = "assignRefund",
+    .summary = "Assign an unmatched refund",
+    .description = "Records that one of the order's unmatched refunds has paid this refund.",
+    .scope = operators::kOrders,
+    .audit = "refund.assign",
+    .parameters = {{"id", "string"}},
+    .body = {"RefundAssignment"},
+    .responses = {{200, "The action succeeded.", "FulfilmentResult"}, kWrongState},
+    .problems = {"no_such_refund", "order_not_completed", "stale_version", "action_refused"},
+};
+
+api::Result post_refund_action(const RefundServices& services, fulfilment::RefundAction::Kind kind,
+                               api::Call& call) {
+  const std::string& refund_id = call.path("id");
   if (!std::ranges::all_of(refund_id, absl::ascii_isgraph))  // PostgreSQL would reject the text.
-    return respond_error(*exchange, "no_such_refund");
+    return api::problem("no_such_refund");
   int64_t version = 0;
   fulfilment::RefundAction action{kind};
-  const bool valid = read_body_fields(*exchange, [&](checkout::FieldReader& reader) {
+  BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
     version = read_order_version(reader);
     if (kind == fulfilment::RefundAction::Kind::kAssign)
       action.provider_refund_id = read_provider_refund_id(reader);
-  });
-  if (!valid) return;
-  const auto order_id =
-      fulfilment::order_of_refund(context.pool, refund_id, fulfilment_deadline(context));
-  if (absl::IsNotFound(order_id.status())) return respond_error(*exchange, "no_such_refund");
-  if (!order_id.ok()) return respond_database_error(*exchange, order_id.status());
-  apply_refund_action(context, *exchange, {*order_id, version}, refund_id, action);
+  }));
+  const auto order_id = fulfilment::order_of_refund(call.pool(), refund_id, call.deadline());
+  if (absl::IsNotFound(order_id.status())) return api::problem("no_such_refund");
+  BOOKSTORE_RETURN_IF_ERROR(order_id.status());
+  return apply_refund_action(services, call, {*order_id, version}, refund_id, action);
 }
 
 }  // namespace
 
-void respond_rejection(http::Exchange& exchange, const fulfilment::Rejection& rejection) {
-  std::vector<http::ProblemError> errors;
-  if (!rejection.pointer.empty())
-    errors.push_back({rejection.pointer, std::string(rejection.code), rejection.detail});
-  respond_error(exchange, rejection.problem, rejection.detail, std::move(errors));
+absl::StatusOr<fulfilment::Record> read_completed_record(const api::Call& call,
+                                                         const ids::OrderId& order_id) {
+  auto record = fulfilment::read_record(call.pool(), order_id, call.deadline());
+  if (record.ok() && record->order.state != orders::State::kCompleted)
+    return api::problem("order_not_completed");
+  return ordering_routes::or_no_such_order(std::move(record));
 }
 
-void add_fulfilment_routes(AdminRouter& router, const RouteContext& context) {
-  const auto add = [&](const char* method, const char* pattern, auto handler) {
-    router.add_blocking(method, pattern,
-                        with_order_id([&context, handler](const auto& exchange, const auto& id) {
-                          handler(context, *exchange, id);
-                        }));
-  };
-  add("GET", "/admin/v1/orders/{id}/fulfilment", show_fulfilment);
-  add("POST", "/admin/v1/orders/{id}/shipments", post_shipment);
-  add("POST", "/admin/v1/orders/{id}/refunds", post_refund);
-  add("POST", "/admin/v1/orders/{id}/withdrawal/close", post_withdrawal_closure);
+void add_fulfilment_routes(api::Routes& routes, const RefundServices& services) {
   using Kind = fulfilment::RefundAction::Kind;
-  const auto add_action = [&](const char* pattern, Kind kind) {
-    router.add_blocking("POST", pattern,
-                        std::bind_front(post_refund_action, std::cref(context), kind));
-  };
-  add_action("/admin/v1/refunds/{id}/retry", Kind::kRetry);
-  add_action("/admin/v1/refunds/{id}/paid-outside", Kind::kPaidOutside);
-  add_action("/admin/v1/refunds/{id}/assign", Kind::kAssign);
+  routes.add(kGetFulfilment, show_fulfilment);
+  routes.add(kCreateShipment, post_shipment);
+  routes.add(kCreateRefund, post_refund);
+  routes.add(kCloseWithdrawal, post_withdrawal_closure);
+  routes.add(kRetryRefund, post_refund_action, services, Kind::kRetry);
+  routes.add(kRecordRefundPaidOutside, post_refund_action, services, Kind::kPaidOutside);
+  routes.add(kAssignRefund, post_refund_action, services, Kind::kAssign);
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::fulfilment_routes

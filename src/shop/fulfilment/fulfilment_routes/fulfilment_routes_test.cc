@@ -1,17 +1,18 @@
-#include "orchestrator/admin_api/fulfilment/fulfilment_routes.h"
-
 #include <gtest/gtest.h>
 
 #include <future>
 
 #include "fulfilment/store.h"
-#include "orchestrator/admin_api/fulfilment/refund_worker.h"
-#include "orchestrator/payments_api/stripe_event.h"
+#include "fulfilment_routes/refund_worker.h"
+#include "ordering_routes/stripe_event.h"
 #include "postgres/listener.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
 namespace {
+
+using fulfilment_routes::sync_refunds;
+using ordering_routes::read_stripe_event;
 
 // The order has 2 copies of "dune" at 1299.
 class FulfilmentRoutesTest : public ApiTest {
@@ -131,14 +132,15 @@ TEST_F(FulfilmentRoutesTest, UnknownRefundIsNotPaidOutsideIfTheFreshListHasIt) {
 TEST_F(FulfilmentRoutesTest, RefundsAreNotSentWhilePaymentsArePaused) {
   provider_reports(contracts::payment::REFUND_STATUS_SUCCEEDED);
   failure_policy::ActivePolicy policies;
-  RouteContext context = platform_->backends.context;
-  context.policies = &policies;
+  Backends& backends = platform_->backends;
+  const fulfilment_routes::RefundServices refunds{backends.pool, backends.payment, backends.fraud,
+                                                  policies};
   const fulfilment::Record record =
-      fulfilment::read_record(context.pool, {id_}, TestDatabase::shared().deadline()).value();
-  EXPECT_EQ(sync_refunds(context, record, 20'000).status(), absl::OkStatus());
+      fulfilment::read_record(backends.pool, {id_}, TestDatabase::shared().deadline()).value();
+  EXPECT_EQ(sync_refunds(refunds, record, 20'000).status(), absl::OkStatus());
   policies.set_override({"payment", failure_policy::TrafficClass::kExecution},
                         resilience::CircuitBreaker::Mode::kForcedOpen);
-  EXPECT_TRUE(absl::IsUnavailable(sync_refunds(context, record, 20'000).status()));
+  EXPECT_TRUE(absl::IsUnavailable(sync_refunds(refunds, record, 20'000).status()));
 }
 
 TEST_F(FulfilmentRoutesTest, DisputeIsLabelledAfterAnOutageAndUnlabelledWhenWon) {

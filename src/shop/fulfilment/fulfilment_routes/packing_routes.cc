@@ -1,151 +1,271 @@
-#include "orchestrator/admin_api/packing/packing_routes.h"
-
 #include <algorithm>
-#include <functional>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_split.h"
 #include "base/status.h"
+#include "crypto/hash.h"
+#include "documents/documents.h"
 #include "documents/packing_store.h"
 #include "documents/sales_export.h"
 #include "fulfilment/store.h"
-#include "orchestrator/admin_api/action_request.h"
-#include "orchestrator/admin_api/packing/date_range.h"
-#include "orchestrator/admin_api/packing/document_response.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
-#include "orchestrator/orders_api/pagination.h"
+#include "fulfilment_routes/routes.h"
+#include "ordering_routes/order_request.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
 namespace {
 
-using ExchangePtr = std::shared_ptr<http::Exchange>;
+using ordering_routes::kDateSchema;
+using ordering_routes::order_id_of;
 
 constexpr base::DurationMs kSalesExportTimeoutMs = 20'000;
 
-void show_tasks(const RouteContext& context, const ExchangePtr& exchange) {
-  const auto tasks =
-      documents::read_tasks(context.pool, context.deadline_after(RouteContext::kAdminTimeoutMs));
-  if (!tasks.ok()) return respond_database_error(*exchange, tasks.status());
+constexpr api::Route kGetTasks{
+    .method = "GET",
+    .path = "/admin/v1/tasks",
+    .id = "getTasks",
+    .summary = "List what waits for an operator",
+    .description =
+        "Returns the numbers of orders to pack, in review and needing attention, and the orders "
+        "with an open withdrawal, refund or dispute.",
+    .scope = operators::kRead,
+    .audit = "order.list",
+    .responses = {{200, "The tasks.", "Tasks"}},
+};
+
+absl::StatusOr<json::Object> show_tasks(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto tasks, documents::read_tasks(call.pool(), call.deadline()));
   json::Array orders;
-  for (const documents::Tasks::Task& task : tasks->orders) {
+  for (const documents::Tasks::Task& task : tasks.orders) {
     orders.push_back(json::Object{{"id", task.order_id},
                                   {"task", task.kind},
                                   {"since", base::format_rfc3339(task.since_ms)}});
   }
-  exchange->respond(
-      http::json_response(200, json::Object{{"to_pack", tasks->to_pack},
-                                            {"in_review", tasks->in_review},
-                                            {"needs_attention", tasks->needs_attention},
-                                            {"orders", std::move(orders)}}));
+  json::Object page = api::page(std::move(orders));
+  page["to_pack"] = tasks.to_pack;
+  page["in_review"] = tasks.in_review;
+  page["needs_attention"] = tasks.needs_attention;
+  return page;
 }
 
-void show_orders_to_pack(const RouteContext& context, const ExchangePtr& exchange) {
+constexpr api::Route kListOrdersToPack{
+    .method = "GET",
+    .path = "/admin/v1/packing",
+    .id = "listOrdersToPack",
+    .summary = "List the orders to pack",
+    .description =
+        "Returns a page of the completed orders that have copies to ship: express orders first, "
+        "then the oldest.",
+    .scope = operators::kRead,
+    .audit = "order.list",
+    .parameters = {api::page_limit(100, 50), api::kCursor},
+    .responses = {{200, "A page of results.", "PackingList"}},
+};
+
+absl::StatusOr<json::Object> show_orders_to_pack(api::Call& call) {
   std::string after;
-  size_t limit = 50;
+  size_t limit = 0;
   std::vector<http::ProblemError> errors;
-  parse_pagination(exchange->request(), after, limit, errors);
-  if (!errors.empty()) return respond_error(*exchange, "invalid_parameter", "", std::move(errors));
-  const base::Deadline deadline = context.deadline_after(RouteContext::kAdminTimeoutMs);
-  auto order_ids = documents::list_orders_to_pack(context.pool, after, limit + 1, deadline);
-  if (!order_ids.ok()) return respond_database_error(*exchange, order_ids.status());
-  json::Value next_cursor = nullptr;
-  if (order_ids->size() > limit) {
-    order_ids->pop_back();
-    next_cursor = order_ids->back().value;
+  ordering_routes::parse_pagination(call, after, limit, errors);
+  if (!errors.empty()) return api::problem("invalid_parameter", "", errors);
+  const base::Deadline deadline = call.deadline();
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      auto order_ids, documents::list_orders_to_pack(call.pool(), after, limit + 1, deadline));
+  std::string next_cursor;
+  if (order_ids.size() > limit) {
+    order_ids.pop_back();
+    next_cursor = order_ids.back().value;
   }
-  const auto packing = documents::read_packing(context.pool, *order_ids, deadline);
-  if (!packing.ok()) return respond_database_error(*exchange, packing.status());
-  exchange->respond(http::json_response(
-      200, json::Object{
-               {"orders", documents::packing_json(*packing)},
-               {"damaged", json::Array(packing->damaged_ids.begin(), packing->damaged_ids.end())},
-               {"next_cursor", next_cursor}}));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto packing,
+                             documents::read_packing(call.pool(), order_ids, deadline));
+  json::Object page = api::page(documents::packing_json(packing), next_cursor);
+  page["damaged"] = json::encode(packing.damaged_ids);
+  return page;
 }
 
-// Parses a comma-separated list and drops repeated ids. Returns InvalidArgument if it is invalid.
-absl::StatusOr<std::vector<ids::OrderId>> parse_order_id_list(const std::string& list) {
+constexpr api::Parameter kOrdersToPrint{
+    "orders",
+    R"({"type": "string",
+        "pattern": "^ord_[0-7][0-9A-HJKMNP-TV-Z]{25}(,ord_[0-7][0-9A-HJKMNP-TV-Z]{25}){0,99}$"})",
+    "Up to 100 order ids, separated by commas. By default, the first 100 orders to pack."};
+
+// Returns the orders that kOrdersToPrint selects, without repeated ids.
+absl::StatusOr<std::vector<ids::OrderId>> orders_to_print(const api::Call& call,
+                                                          base::Deadline deadline) {
+  const auto list = call.parameter("orders");
+  if (!list)
+    return documents::list_orders_to_pack(call.pool(), "", fulfilment::kReadRecordsMax, deadline);
   std::vector<ids::OrderId> order_ids;
-  for (const std::string& text : std::vector<std::string>(absl::StrSplit(list, ','))) {
+  for (const std::string& text : std::vector<std::string>(absl::StrSplit(*list, ','))) {
     const auto id = ids::parse_order_id(text);
     if (id && std::ranges::find(order_ids, *id) == order_ids.end()) order_ids.push_back(*id);
     if (!id || order_ids.size() > fulfilment::kReadRecordsMax)
-      return absl::InvalidArgumentError("Must be 1 to 100 order ids, separated by commas.");
+      return api::invalid_parameter("orders", "invalid",
+                                    "Must be 1 to 100 order ids, separated by commas.");
   }
   return order_ids;
 }
 
-void show_packing_page(const RouteContext& context, decltype(&documents::pick_list_html) render,
-                       const ExchangePtr& exchange) {
-  const http::Request& request = exchange->request();
-  const base::Deadline deadline = context.deadline_after(RouteContext::kAdminTimeoutMs);
-  const auto list = request.query_value("orders");
-  const auto order_ids = list ? parse_order_id_list(*list)
-                              : documents::list_orders_to_pack(
-                                    context.pool, "", fulfilment::kReadRecordsMax, deadline);
-  if (!order_ids.ok() && list) {
-    return respond_error(*exchange, "invalid_parameter", "",
-                         {{"query:orders", "invalid", base::str(order_ids.status().message())}});
+constexpr api::Route kGetPickList{
+    .method = "GET",
+    .path = "/admin/v1/packing/pick-list",
+    .id = "getPickList",
+    .summary = "Get a printable pick list",
+    .description =
+        "Sums the copies of each book that are left to ship. Orders that have nothing to ship or "
+        "are `blocked` are left out and named on the screen.",
+    .scope = operators::kRead,
+    .audit = "order.list",
+    .parameters =
+        {kOrdersToPrint,
+         {"language", "string",
+          "The language of the list. The shop's default language replaces one without texts."}},
+    .responses = {{.status = 200, .description = "A printable page.", .media = {"text/html"}}},
+    .problems = {"no_such_order"},
+};
+
+constexpr api::Route kGetPackingSlips{
+    .method = "GET",
+    .path = "/admin/v1/packing/slips",
+    .id = "getPackingSlips",
+    .summary = "Get printable packing slips",
+    .description =
+        "Has one sheet per order, in the buyer's language and without prices. Orders that have "
+        "nothing to ship or are `blocked` are left out and named on the screen.",
+    .scope = operators::kRead,
+    .audit = "order.list",
+    .parameters =
+        {kOrdersToPrint,
+         {"language", "string",
+          "The language of the notices on the screen. The shop's default language replaces one "
+          "without texts."}},
+    .responses = {{.status = 200, .description = "A printable page.", .media = {"text/html"}}},
+    .problems = {"no_such_order"},
+};
+
+api::Result show_packing_page(const CurrentShop& current_shop,
+                              decltype(&documents::pick_list_html) render, api::Call& call) {
+  const base::Deadline deadline = call.deadline();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_ids, orders_to_print(call, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto packing,
+                             documents::read_packing(call.pool(), order_ids, deadline));
+  if (packing.records.size() + packing.damaged_ids.size() < order_ids.size()) {
+    return api::problem("no_such_order", "",
+                        {{"query:orders", "unknown", "One of these orders does not exist."}});
   }
-  if (!order_ids.ok()) return respond_database_error(*exchange, order_ids.status());
-  auto packing = documents::read_packing(context.pool, *order_ids, deadline);
-  if (!packing.ok()) return respond_database_error(*exchange, packing.status());
-  if (packing->records.size() + packing->damaged_ids.size() < order_ids->size()) {
-    return respond_error(*exchange, "no_such_order", "",
-                         {{"query:orders", "unknown", "One of these orders does not exist."}});
-  }
-  exchange->respond(document_response(render(document_shop(context), *std::move(packing),
-                                             request.query_value("language").value_or(""))));
+  return document_response(
+      render(current_shop(), std::move(packing), call.parameter("language").value_or("")));
 }
 
-void show_admin_receipt(const RouteContext& context, const ExchangePtr& exchange,
-                        const ids::OrderId& order_id) {
-  const auto record = fulfilment::read_record(
-      context.pool, order_id, context.deadline_after(RouteContext::kAdminTimeoutMs));
-  if (absl::IsNotFound(record.status())) return respond_error(*exchange, "no_such_order");
-  if (!record.ok()) return respond_database_error(*exchange, record.status());
-  if (record->order.state != orders::State::kCompleted)
-    return respond_error(*exchange, "order_not_completed");
-  exchange->respond(receipt_response(context, exchange->request(), *record));
+constexpr api::Route kGetAdminReceipt{
+    .method = "GET",
+    .path = "/admin/v1/orders/{id}/receipt",
+    .id = "getAdminReceipt",
+    .summary = "Get the receipt of an order",
+    .description = "Returns a printable page if `Accept` names `text/html`, and JSON otherwise.",
+    .scope = operators::kRead,
+    .audit = "order.read",
+    .parameters = {{"id", "OrderId"},
+                   {"language", "string",
+                    "The language of the page; by default the buyer's. The shop's default language "
+                    "replaces one without texts."}},
+    .responses = {{.status = 200,
+                   .description = "The receipt.",
+                   .schema = "Receipt",
+                   .media = {"application/json", "text/html"}}},
+    .problems = {"no_such_order", "order_not_completed"},
+};
+
+api::Result show_admin_receipt(const CurrentShop& current_shop, api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto record, read_completed_record(call, order_id));
+  return receipt_response(current_shop(), call.request(), record);
 }
 
-void send_sales_export(const RouteContext& context, const ExchangePtr& exchange) {
-  const http::Request& request = exchange->request();
+constexpr api::Route kExportSales{
+    .method = "GET",
+    .path = "/admin/v1/sales/export",
+    .id = "exportSales",
+    .summary = "Export sales and refunds as CSV",
+    .description =
+        "Returns one row per sale or refund and tax rate, without personal data. A sale is dated "
+        "by its payment and a refund by its creation, both in UTC. docs/fulfilment.md describes "
+        "the columns.",
+    .scope = operators::kRead,
+    .audit = "sales.export",
+    .parameters = {{.name = "from",
+                    .schema = kDateSchema,
+                    .description = "The first day, in UTC.",
+                    .required = true},
+                   {.name = "to",
+                    .schema = kDateSchema,
+                    .description = "The last day, in UTC.",
+                    .required = true}},
+    .responses = {{.status = 200,
+                   .description = "All sales and refunds of the period.",
+                   .media = {"text/csv"}},
+                  {409, "The period has more than 100,000 rows."}},
+    .problems = {"action_refused"},
+};
+
+api::Result send_sales_export(api::Call& call) {
+  const http::Request& request = call.request();
   std::vector<http::ProblemError> errors;
-  const DateRange range = parse_date_range(request, errors);
+  const auto range = ordering_routes::parse_date_range(request, errors);
   for (const std::string name : {"from", "to"})
     if (!request.query_value(name)) errors.push_back({"query:" + name, "required", "Required."});
-  if (!errors.empty()) return respond_error(*exchange, "invalid_parameter", "", std::move(errors));
-  auto file = documents::export_sales(context.pool, range.from_ms.value(), range.until_ms.value(),
-                                      context.deadline_after(kSalesExportTimeoutMs));
+  if (!errors.empty()) return api::problem("invalid_parameter", "", errors);
+  auto file = documents::export_sales(call.pool(), range.from_ms.value(), range.until_ms.value(),
+                                      call.deadline_after(kSalesExportTimeoutMs));
   if (absl::IsOutOfRange(file.status())) {
-    return respond_error(*exchange, "action_refused",
-                         base::str(file.status().message()) + " Export shorter periods.");
+    return api::problem("action_refused",
+                        base::str(file.status().message()) + " Export shorter periods.");
   }
-  if (!file.ok()) return respond_database_error(*exchange, file.status());
+  BOOKSTORE_RETURN_IF_ERROR(file.status());
   http::Response response = http::text_response(200, *std::move(file), "text/csv; charset=utf-8");
   response.headers.set("Content-Disposition", "attachment; filename=\"sales-" +
                                                   request.query_value("from").value() + "-to-" +
                                                   request.query_value("to").value() + ".csv\"");
-  exchange->respond(std::move(response));
+  return response;
+}
+
+// Returns the CSP source of the first style element. It is that of page.html, which precedes the
+// orders' data.
+std::string page_style_source(std::string_view html) {
+  const size_t tag_end = html.find('>', html.find("<style"));
+  if (tag_end == std::string_view::npos) return "'none'";
+  html.remove_prefix(tag_end + 1);
+  return "'sha256-" + absl::Base64Escape(crypto::sha256(html.substr(0, html.find("</style>")))) +
+         "'";
 }
 
 }  // namespace
 
-void add_packing_routes(AdminRouter& router, const RouteContext& context) {
-  const auto shared = std::cref(context);
-  router.add_blocking("GET", "/admin/v1/tasks", std::bind_front(show_tasks, shared));
-  router.add_blocking("GET", "/admin/v1/packing", std::bind_front(show_orders_to_pack, shared));
-  router.add_blocking("GET", "/admin/v1/packing/pick-list",
-                      std::bind_front(show_packing_page, shared, &documents::pick_list_html),
-                      {"text/html"});
-  router.add_blocking("GET", "/admin/v1/packing/slips",
-                      std::bind_front(show_packing_page, shared, &documents::packing_slips_html),
-                      {"text/html"});
-  router.add_blocking("GET", "/admin/v1/orders/{id}/receipt",
-                      with_order_id(std::bind_front(show_admin_receipt, shared)),
-                      {"application/json", "text/html"});
-  router.add_blocking("GET", "/admin/v1/sales/export", std::bind_front(send_sales_export, shared),
-                      {"text/csv"});
+http::Response document_response(std::string html) {
+  const std::string style_source = page_style_source(html);
+  http::Response response = http::text_response(200, std::move(html), "text/html; charset=utf-8");
+  // The owner's templates may have one style element and an embedded logo, but load nothing.
+  response.headers.set("Content-Security-Policy",
+                       "default-src 'none'; style-src " + style_source +
+                           "; img-src data:; "
+                           "form-action 'none'; base-uri 'none'; frame-ancestors 'none'");
+  return response;
 }
 
-}  // namespace bookstore::orchestrator
+http::Response receipt_response(const documents::Shop& shop, const http::Request& request,
+                                const fulfilment::Record& record) {
+  const bool html = request.header("Accept").find("text/html") != std::string_view::npos;
+  if (!html) return http::json_response(200, documents::receipt_json(shop, record));
+  return document_response(
+      documents::receipt_html(shop, record, request.query_value("language").value_or("")));
+}
+
+void add_packing_routes(api::Routes& routes, const CurrentShop& current_shop) {
+  routes.add(kGetTasks, show_tasks);
+  routes.add(kListOrdersToPack, show_orders_to_pack);
+  routes.add(kGetPickList, show_packing_page, current_shop, &documents::pick_list_html);
+  routes.add(kGetPackingSlips, show_packing_page, current_shop, &documents::packing_slips_html);
+  routes.add(kGetAdminReceipt, show_admin_receipt, current_shop);
+  routes.add(kExportSales, send_sales_export);
+}
+
+}  // namespace bookstore::fulfilment_routes

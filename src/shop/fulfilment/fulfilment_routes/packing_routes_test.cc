@@ -1,16 +1,15 @@
-#include "orchestrator/admin_api/packing/packing_routes.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "documents/documents.h"
 #include "documents/example.h"
-#include "orchestrator/admin_api/packing/document_response.h"
+#include "fulfilment_routes/routes.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
+using fulfilment_routes::document_response;
 using ::testing::HasSubstr;
 
 class PackingRoutesTest : public ApiTest {
@@ -33,8 +32,8 @@ TEST_F(PackingRoutesTest, CompletedOrdersAppearInListsDocumentsAndExport) {
   EXPECT_EQ(read_json("tasks").at("to_pack"), 2);
   const json::Value page = read_json("packing?limit=1");
   EXPECT_EQ(page.at("next_cursor"), first.c_str());
-  EXPECT_EQ(page.at("orders").at(0).at("lines").at(0).at("isbn13"), "9780441172719");
-  EXPECT_EQ(page.at("orders").at(0).at("shipping_address").at("name"), "Ada");
+  EXPECT_EQ(page.at("items").at(0).at("lines").at(0).at("isbn13"), "9780441172719");
+  EXPECT_EQ(page.at("items").at(0).at("shipping_address").at("name"), "Ada");
   EXPECT_TRUE(read_json("packing?limit=1&cursor=" + first).at("next_cursor").is_null());
 
   EXPECT_THAT(read("packing/pick-list").body, HasSubstr("Orders: 2. Copies: 4."));
@@ -47,7 +46,7 @@ TEST_F(PackingRoutesTest, CompletedOrdersAppearInListsDocumentsAndExport) {
   EXPECT_THAT(read("orders/" + first + "/receipt?language=de", "text/html").body,
               HasSubstr("25,98"));
 
-  const std::string day(page.at("orders").at(0).at("created_at").as_string().subview(0, 10));
+  const std::string day(page.at("items").at(0).at("created_at").as_string().subview(0, 10));
   const std::string days = "from=" + day + "&to=9999-12-31";
   EXPECT_THAT(read("sales/export?" + days).body, HasSubstr(first + ",,,GB,GB,7,24.28,1.70,25.98"));
   EXPECT_EQ(read_json("orders?fulfilment=unshipped&" + days).at("items").at(1).at("fulfilment"),

@@ -1,18 +1,18 @@
-#include "orchestrator/orders_api/paid_order_routes.h"
-
 #include <algorithm>
+#include <functional>
 
+#include "api/customer_auth.h"
 #include "fulfilment/record.h"
 #include "fulfilment/store.h"
-#include "json/json.h"
-#include "orchestrator/admin_api/action_request.h"
-#include "orchestrator/admin_api/packing/document_response.h"
-#include "orchestrator/auth/customer_auth.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
+#include "fulfilment_routes/routes.h"
+#include "ordering_routes/order_request.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
 namespace {
+
+using ordering_routes::or_no_such_order;
+using ordering_routes::order_id_of;
+using ordering_routes::read_body_fields;
 
 constexpr size_t kWithdrawalNoteMax = 500;  // Characters.
 
@@ -68,54 +68,95 @@ http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
 
 // --- Handlers ---
 
+using PaidOrderHandler = std::function<api::Result(const fulfilment::Record&, api::Call&)>;
+
 // Calls `handler` on a database thread if the order in the path is the shopper's and is completed.
 // Otherwise responds with an error.
-void with_paid_order(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
-                     const Shopper& shopper,
-                     std::function<void(const fulfilment::Record&)> handler) {
-  const auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
-  if (!order_id) return respond_error(*exchange, "no_such_order");
-  run_on_database_thread(context, exchange, [&context, exchange, shopper, order_id, handler] {
-    const auto viewer = viewer_of_order(*exchange, context, shopper, *order_id);
-    if (!viewer) return;
-    const auto record = fulfilment::read_record(
-        context.pool, *order_id, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
-    if (absl::IsNotFound(record.status())) return respond_error(*exchange, "no_such_order");
-    if (!record.ok()) return respond_database_error(*exchange, record.status());
-    if (!viewer->owns(record->order)) return respond_error(*exchange, "not_your_order");
-    if (record->order.state != orders::State::kCompleted)
-      return respond_error(*exchange, "order_not_completed");
-    handler(*record);
+api::DeferredResult with_paid_order(api::Call& call, const api::Shopper& shopper,
+                                    const PaidOrderHandler& handler) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
+  return call.dispatch([shopper, order_id, handler](api::Call& resumed) -> api::Result {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto viewer,
+                               ordering_routes::viewer_of_order(resumed, shopper, order_id));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto record,
+        or_no_such_order(fulfilment::read_record(resumed.pool(), order_id, resumed.deadline())));
+    if (!viewer.owns(record.order)) return api::problem("not_your_order");
+    if (record.order.state != orders::State::kCompleted) return api::problem("order_not_completed");
+    return handler(record, resumed);
   });
 }
 
-void show_buyer_fulfilment(const RouteContext& context,
-                           const std::shared_ptr<http::Exchange>& exchange) {
-  const auto shopper = authenticate_shopper(*exchange, context, TokenPolicy::kRequired);
-  if (!shopper) return;
-  with_paid_order(context, exchange, *shopper, [exchange](const fulfilment::Record& record) {
-    exchange->respond(buyer_fulfilment_response(record));
+constexpr api::Route kGetBuyerFulfilment{
+    .method = "GET",
+    .path = "/v1/orders/{id}/fulfilment",
+    .id = "getBuyerFulfilment",
+    .tag = "orders",
+    .summary = "Get an order's shipments and refunds",
+    .description =
+        "Returns what has happened to a completed order since its payment. Only for the order's "
+        "customer.",
+    .caller = api::Caller::kCustomer,
+    .limit = api::Limit::kOrder,
+    .dispatch = api::Dispatch::kPurchase,
+    .starts_on_http_thread = true,
+    .parameters = {{"id", "OrderId"}},
+    .ignores_unknown_parameters = true,
+    .responses = {{200, "The order's shipments, refunds and withdrawal.", "BuyerFulfilment"},
+                  {401, "The token is missing, invalid or expired."}},
+    .problems = {"not_your_order", "no_such_order", "order_not_completed"},
+};
+
+api::DeferredResult show_buyer_fulfilment(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto shopper,
+                             api::authenticate_shopper(call, api::TokenPolicy::kRequired));
+  return with_paid_order(call, shopper, [](const auto& record, api::Call&) {
+    return buyer_fulfilment_response(record);
   });
 }
 
-void withdraw_from_purchase(const RouteContext& context,
-                            const std::shared_ptr<http::Exchange>& exchange) {
-  const auto shopper = authenticate_shopper(*exchange, context, TokenPolicy::kRequired);
-  if (!shopper) return;
+constexpr api::Route kDeclareWithdrawal{
+    .method = "POST",
+    .path = "/v1/orders/{id}/withdrawal",
+    .id = "declareWithdrawal",
+    .tag = "orders",
+    .summary = "Withdraw from a purchase",
+    .description =
+        "Declares the buyer's withdrawal after a shipment. The shop acknowledges it by e-mail, and "
+        "an operator decides on the refund. The request is idempotent: a repeat changes nothing "
+        "and keeps the first note.",
+    .caller = api::Caller::kCustomer,
+    .limit = api::Limit::kOrder,
+    .dispatch = api::Dispatch::kPurchase,
+    .starts_on_http_thread = true,
+    .parameters = {{"id", "OrderId"}},
+    .body = {.schema = "WithdrawalRequest", .required = false},
+    .responses = {{200, "The order's shipments, refunds and withdrawal.", "BuyerFulfilment"},
+                  {401, "The token is missing, invalid or expired."},
+                  {409,
+                   "The order is not completed, or has no shipped copy that could be returned."},
+                  {422, "The body is invalid."}},
+    .problems = {"malformed_json", "not_your_order", "no_such_order", "order_not_completed",
+                 "action_refused", "unsupported_media_type", "validation_failed"},
+};
+
+api::DeferredResult withdraw_from_purchase(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto shopper,
+                             api::authenticate_shopper(call, api::TokenPolicy::kRequired));
   std::string note;
   const auto read = [&](checkout::FieldReader& body) {
     note = body.optional_text("note", kWithdrawalNoteMax);
   };
-  if (!read_body_fields(*exchange, read)) return;
-  with_paid_order(context, exchange, *shopper, [&context, exchange, note](const auto& record) {
-    const auto outcome =
-        fulfilment::declare_withdrawal(context.pool, record.order.id, note,
-                                       context.deadline_after(RouteContext::kPurchaseTimeoutMs));
-    if (!outcome.ok()) return respond_database_error(*exchange, outcome.status());
-    if (outcome->rejection)
-      return respond_error(*exchange, outcome->rejection->problem, outcome->rejection->detail);
-    exchange->respond(buyer_fulfilment_response(outcome->record));
-  });
+  BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, read));
+  return with_paid_order(
+      call, shopper, [note](const auto& record, api::Call& resumed) -> api::Result {
+        BOOKSTORE_ASSIGN_OR_RETURN(const auto outcome,
+                                   fulfilment::declare_withdrawal(resumed.pool(), record.order.id,
+                                                                  note, resumed.deadline()));
+        if (outcome.rejection)
+          return api::problem(outcome.rejection->problem, outcome.rejection->detail);
+        return buyer_fulfilment_response(outcome.record);
+      });
 }
 
 std::optional<std::string> access_token_of_form(std::string_view body) {
@@ -127,28 +168,70 @@ std::optional<std::string> access_token_of_form(std::string_view body) {
   return std::nullopt;
 }
 
-void show_buyer_receipt(const RouteContext& context,
-                        const std::shared_ptr<http::Exchange>& exchange) {
-  const auto shopper = authenticate_shopper(*exchange, context, TokenPolicy::kRequired,
-                                            access_token_of_form(exchange->take_body()));
-  if (!shopper) return;
-  with_paid_order(context, exchange, *shopper, [&context, exchange](const auto& record) {
-    exchange->respond(receipt_response(context, exchange->request(), record));
+constexpr api::Route kGetBuyerReceipt{
+    .method = "GET",
+    .path = "/v1/orders/{id}/receipt",
+    .id = "getBuyerReceipt",
+    .tag = "orders",
+    .summary = "Get an order's receipt",
+    .description =
+        "Returns the receipt of a completed order: as a printable page if `Accept` names "
+        "`text/html`, and as JSON otherwise. Only for the order's customer.",
+    .caller = api::Caller::kCustomer,
+    .limit = api::Limit::kOrder,
+    .dispatch = api::Dispatch::kPurchase,
+    .starts_on_http_thread = true,
+    .parameters =
+        {{"id", "OrderId"},
+         {"language", "string",
+          "The language of the page, such as `de`. The default is the order's language."}},
+    .ignores_unknown_parameters = true,
+    .responses = {{.status = 200,
+                   .description = "The receipt. The response must not be stored.",
+                   .schema = "Receipt",
+                   .media = {"application/json", "text/html"}},
+                  {401, "The token is missing, invalid or expired."}},
+    .problems = {"not_your_order", "no_such_order", "order_not_completed"},
+};
+
+constexpr api::Route kOpenBuyerReceipt{
+    .method = "POST",
+    .path = "/v1/orders/{id}/receipt",
+    .id = "openBuyerReceipt",
+    .tag = "orders",
+    .summary = "Open an order's receipt from an HTML form",
+    .description =
+        "Like `GET`, for a browser tab, which cannot send an `Authorization` header. The form "
+        "sends the token as `access_token` (RFC 6750, 2.2). Other fields are ignored, and the "
+        "request changes nothing.",
+    .caller = api::Caller::kCustomer,
+    .limit = api::Limit::kOrder,
+    .dispatch = api::Dispatch::kPurchase,
+    .starts_on_http_thread = true,
+    .parameters = kGetBuyerReceipt.parameters,
+    .body = {.schema = "ReceiptForm",
+             .required = false,
+             .media = {"application/x-www-form-urlencoded"}},
+    .responses = kGetBuyerReceipt.responses,
+    .problems = kGetBuyerReceipt.problems,
+};
+
+api::DeferredResult show_buyer_receipt(const CurrentShop& current_shop, api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto shopper,
+                             api::authenticate_shopper(call, api::TokenPolicy::kRequired,
+                                                       access_token_of_form(call.take_body())));
+  return with_paid_order(call, shopper, [current_shop](const auto& record, api::Call& resumed) {
+    return receipt_response(current_shop(), resumed.request(), record);
   });
 }
 
 }  // namespace
 
-void add_paid_order_routes(http::Router& router, const RouteContext& context) {
-  router.add("GET", "/v1/orders/{id}/fulfilment",
-             std::bind_front(show_buyer_fulfilment, std::cref(context)));
-  router.add("POST", "/v1/orders/{id}/withdrawal",
-             std::bind_front(withdraw_from_purchase, std::cref(context)));
-  for (const char* method : {"GET", "POST"}) {
-    router.add(method, "/v1/orders/{id}/receipt",
-               std::bind_front(show_buyer_receipt, std::cref(context)),
-               {"application/json", "text/html"});
-  }
+void add_paid_order_routes(api::Routes& routes, const CurrentShop& current_shop) {
+  routes.add(kGetBuyerFulfilment, show_buyer_fulfilment);
+  routes.add(kDeclareWithdrawal, withdraw_from_purchase);
+  routes.add(kGetBuyerReceipt, show_buyer_receipt, current_shop);
+  routes.add(kOpenBuyerReceipt, show_buyer_receipt, current_shop);
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::fulfilment_routes

@@ -1,5 +1,3 @@
-#include "orchestrator/orders_api/paid_order_routes.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,14 +1,15 @@
-#include "orchestrator/admin_api/fulfilment/refund_worker.h"
+#include "fulfilment_routes/refund_worker.h"
 
 #include <algorithm>
 
+#include "api/call.h"
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "fulfilment/record.h"
-#include "orchestrator/admin_api/fraud/fraud_routes.h"
+#include "ordering_routes/fraud_labels.h"
 #include "telemetry/throttle.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
 namespace {
 
 constexpr base::DurationMs kRefundCallTimeoutMs = 10'000;
@@ -19,6 +20,10 @@ constexpr base::DurationMs kRefundIdleMs = 30'000;
 constexpr base::DurationMs kRefundOutageMs = 2'000;
 // After a thread becomes free, so that one statement leases several orders.
 constexpr base::DurationMs kRefundLingerMs = 10;
+
+base::Deadline database_deadline(const RefundServices& services) {
+  return base::Deadline::after(services.pool.clock(), api::kCommandTimeoutMs);
+}
 
 contracts::payment::SyncRefundsRequest sync_request_of(const fulfilment::Record& record) {
   contracts::payment::SyncRefundsRequest request;
@@ -79,33 +84,34 @@ void log_refund_sync_failure(const ids::OrderId& order_id, const absl::Status& s
 
 }  // namespace
 
-absl::StatusOr<fulfilment::Record> sync_refunds(const RouteContext& context,
+absl::StatusOr<fulfilment::Record> sync_refunds(const RefundServices& services,
                                                 const fulfilment::Record& record,
                                                 base::DurationMs timeout_ms) {
   // Refunds have a breaker of their own, but an operator who pauses payments also pauses them.
   const failure_policy::CallPolicy payments =
-      context.policies->for_target({"payment", failure_policy::TrafficClass::kExecution});
+      services.policies.for_target({"payment", failure_policy::TrafficClass::kExecution});
   if (payments.breaker.mode == resilience::CircuitBreaker::Mode::kForcedOpen)
     return absl::UnavailableError("the breaker payment/execution is forced open");
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto reply,
-      context.payment.call_and_wait(
-          contracts::payment::kSyncRefunds, sync_request_of(record),
-          {.deadline = context.deadline_after(timeout_ms), .idempotent = true, .long_poll = true}));
-  return fulfilment::apply_provider_state(context.pool, record, provider_state_of(reply),
-                                          context.deadline_after(RouteContext::kAdminTimeoutMs));
+      const auto reply, services.payment.call_and_wait(
+                            contracts::payment::kSyncRefunds, sync_request_of(record),
+                            {.deadline = base::Deadline::after(services.pool.clock(), timeout_ms),
+                             .idempotent = true,
+                             .long_poll = true}));
+  return fulfilment::apply_provider_state(services.pool, record, provider_state_of(reply),
+                                          database_deadline(services));
 }
 
-RefundWorker::RefundWorker(const RouteContext& context, telemetry::Registry& metrics)
-    : context_(context), metrics_(metrics) {
+RefundWorker::RefundWorker(const RefundServices& services, telemetry::Registry& metrics)
+    : services_(services), metrics_(metrics) {
   // The pool logs a database outage.
   leases_.start({.thread_name = "refunds"},
                 [this] { return lease_due_orders().value_or(kRefundOutageMs); });
 }
 
 absl::StatusOr<base::DurationMs> RefundWorker::lease_due_orders() {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto summary,
-                             fulfilment::read_refund_summary(context_.pool, database_deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto summary, fulfilment::read_refund_summary(
+                                                     services_.pool, database_deadline(services_)));
   failed_.set(static_cast<double>(summary.failed));
   unknown_.set(static_cast<double>(summary.unknown));
   overdue_.set(static_cast<double>(summary.overdue));
@@ -114,9 +120,9 @@ absl::StatusOr<base::DurationMs> RefundWorker::lease_due_orders() {
   const base::DurationMs next_ms = summary.next_sync_ms.value_or(kRefundIdleMs);
   if (next_ms > 0) return std::min(next_ms, kRefundIdleMs);
   if (leases_.free_threads() == 0) return kRefundIdleMs;  // The end of a sync causes a poll.
-  BOOKSTORE_ASSIGN_OR_RETURN(auto leases,
-                             fulfilment::lease_due_syncs(context_.pool, leases_.free_threads(),
-                                                         kRefundLeaseMs, database_deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      auto leases, fulfilment::lease_due_syncs(services_.pool, leases_.free_threads(),
+                                               kRefundLeaseMs, database_deadline(services_)));
   for (fulfilment::SyncLease& due : leases) {
     leases_.dispatch([this, lease = std::move(due)] {
       run_lease(lease);
@@ -139,25 +145,22 @@ void RefundWorker::run_lease(const fulfilment::SyncLease& lease) {
   }
   // After an error, the lease expires and the order is due again.
   const absl::Status released =
-      fulfilment::release_sync(context_.pool, lease, delay_ms, database_deadline());
+      fulfilment::release_sync(services_.pool, lease, delay_ms, database_deadline(services_));
   if (!released.ok()) log_refund_sync_failure(lease.order_id, released);
 }
 
 absl::StatusOr<fulfilment::Record> RefundWorker::sync_order(const ids::OrderId& order_id) {
-  BOOKSTORE_ASSIGN_OR_RETURN(fulfilment::Record record,
-                             fulfilment::read_record(context_.pool, order_id, database_deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      fulfilment::Record record,
+      fulfilment::read_record(services_.pool, order_id, database_deadline(services_)));
   if (record.order.state != orders::State::kCompleted) return record;
-  BOOKSTORE_ASSIGN_OR_RETURN(record, sync_refunds(context_, record, kRefundCallTimeoutMs));
+  BOOKSTORE_ASSIGN_OR_RETURN(record, sync_refunds(services_, record, kRefundCallTimeoutMs));
   if (std::ranges::none_of(record.disputes, &fulfilment::Dispute::label_pending)) return record;
+  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::update_dispute_label(
+      services_.fraud, services_.pool, order_id, fulfilment::balance_of(record).disputed));
   BOOKSTORE_RETURN_IF_ERROR(
-      update_dispute_label(context_, order_id, fulfilment::balance_of(record).disputed));
-  BOOKSTORE_RETURN_IF_ERROR(
-      fulfilment::mark_disputes_labelled(context_.pool, record, database_deadline()));
+      fulfilment::mark_disputes_labelled(services_.pool, record, database_deadline(services_)));
   return record;
-}
-
-base::Deadline RefundWorker::database_deadline() const {
-  return context_.deadline_after(RouteContext::kAdminTimeoutMs);
 }
 
 telemetry::Counter& RefundWorker::syncs(const char* result) const {
@@ -171,4 +174,4 @@ telemetry::Gauge& RefundWorker::unresolved(const char* problem) const {
                         "Refunds of the whole shop that need an operator.", {{"problem", problem}});
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::fulfilment_routes

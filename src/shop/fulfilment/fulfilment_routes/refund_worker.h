@@ -2,16 +2,26 @@
 
 #include "absl/status/statusor.h"
 #include "base/concurrency/lease_worker.h"
+#include "failure_policy/failure_policy.h"
 #include "fulfilment/refund_sync.h"
-#include "orchestrator/route_context.h"
+#include "postgres/pool.h"
+#include "rpc/client.h"
 #include "telemetry/metrics.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
+
+// What a sync of refunds and disputes uses.
+struct RefundServices {
+  postgres::Pool& pool;
+  rpc::Client& payment;
+  rpc::Client& fraud;
+  const failure_policy::ActivePolicy& policies;
+};
 
 // Calls Payment.SyncRefunds for a completed order, stores the reply and returns the new record.
 // Returns Aborted if the order changed meanwhile. Blocks for up to `timeout_ms` and one database
 // write.
-absl::StatusOr<fulfilment::Record> sync_refunds(const RouteContext& context,
+absl::StatusOr<fulfilment::Record> sync_refunds(const RefundServices& services,
                                                 const fulfilment::Record& record,
                                                 base::DurationMs timeout_ms);
 
@@ -21,9 +31,9 @@ class RefundWorker {
  public:
   static constexpr size_t kThreads = 8;
 
-  // Starts the worker. `context` and `metrics` must outlive it. The destructor waits for the calls
-  // in flight.
-  RefundWorker(const RouteContext& context, telemetry::Registry& metrics);
+  // Starts the worker. The services and `metrics` must outlive it. The destructor waits for the
+  // calls in flight.
+  RefundWorker(const RefundServices& services, telemetry::Registry& metrics);
 
   // Looks for due orders now. Does not block.
   void wake() { leases_.wake(); }
@@ -33,11 +43,10 @@ class RefundWorker {
   absl::StatusOr<base::DurationMs> lease_due_orders();
   void run_lease(const fulfilment::SyncLease& lease);
   absl::StatusOr<fulfilment::Record> sync_order(const ids::OrderId& order_id);
-  base::Deadline database_deadline() const;
   telemetry::Counter& syncs(const char* result) const;
   telemetry::Gauge& unresolved(const char* problem) const;
 
-  const RouteContext& context_;
+  const RefundServices services_;
   telemetry::Registry& metrics_;
   telemetry::Counter& syncs_ = syncs("ok");
   telemetry::Counter& failures_ = syncs("failed");
@@ -50,4 +59,4 @@ class RefundWorker {
   base::LeaseWorker leases_{{{"refund-sync", kThreads}}};
 };
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::fulfilment_routes

@@ -1,19 +1,18 @@
-#include "orchestrator/admin_api/sandbox_route.h"
-
 #include <algorithm>
 #include <array>
-#include <utility>
 
 #include "base/status.h"
 #include "contracts/methods.h"
-#include "orchestrator/admin_api/action_request.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
+#include "fulfilment/store.h"
+#include "fulfilment_routes/routes.h"
+#include "ordering_routes/order_request.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
 namespace {
 
 using contracts::payment::SimulateSandboxEventRequest;
+using ordering_routes::order_id_of;
+using ordering_routes::read_body_fields;
 
 // In the order of SandboxEvent. `webhook` changes nothing at the provider.
 constexpr auto kSandboxEventNames = std::to_array<std::string_view>(
@@ -37,43 +36,53 @@ void read_sandbox_event(checkout::FieldReader& reader, SimulateSandboxEventReque
     request.set_amount_minor(reader.integer("amount", 1, kSandboxAmountMinorMax));
 }
 
-void respond_sandbox_refusal(http::Exchange& exchange, const char* code,
-                             const std::string& detail) {
-  respond_error(exchange, "action_refused", detail, {{"/event", code, detail}});
+absl::Status sandbox_rejection(const char* code, const std::string& detail) {
+  return api::problem("action_refused", detail, {{"/event", code, detail}});
 }
 
-void simulate_sandbox_event(const RouteContext& context, http::Exchange& exchange,
-                            const ids::OrderId& order_id) {
+constexpr api::Route kSimulateSandboxEvent{
+    .method = "POST",
+    .path = "/admin/v1/orders/{id}/sandbox",
+    .id = "simulateSandboxEvent",
+    .summary = "Simulate a refund or dispute event at the sandbox provider",
+    .description =
+        "For tests and demos. Applies the event to the order's payment, and then requests a refund "
+        "sync, as the provider's webhook would. Not idempotent.",
+    .scope = operators::kOrders,
+    .audit = "order.simulate",
+    .parameters = {{"id", "OrderId"}},
+    .body = {"SandboxEvent"},
+    .responses = {{204, "The event has taken effect."},
+                  {409, "The shop uses Stripe, or the payment does not allow the event."}},
+    .problems = {"no_such_order", "action_refused", "payment_unavailable"},
+};
+
+absl::Status simulate_sandbox_event(rpc::Client& payment, shop::PaymentProvider provider,
+                                    api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
   SimulateSandboxEventRequest request;
   request.set_order_id(order_id.value);
-  if (!read_body_fields(exchange, [&](auto& reader) { read_sandbox_event(reader, request); }) ||
-      !require_order(context, exchange, order_id))
-    return;
-  if (context.payments.provider != shop::PaymentProvider::kSandbox)
-    return respond_sandbox_refusal(exchange, "not_sandbox", "The shop does not use the sandbox.");
+  BOOKSTORE_RETURN_IF_ERROR(
+      read_body_fields(call, [&](auto& reader) { read_sandbox_event(reader, request); }));
+  const auto record = fulfilment::read_record(call.pool(), order_id, call.deadline());
+  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::or_no_such_order(record).status());
+  if (provider != shop::PaymentProvider::kSandbox)
+    return sandbox_rejection("not_sandbox", "The shop does not use the sandbox.");
   if (request.event() != contracts::payment::SANDBOX_EVENT_UNSPECIFIED) {
-    const auto reply = context.payment.call_and_wait(
+    const auto reply = payment.call_and_wait(
         contracts::payment::kSimulateSandboxEvent, request,
-        {.deadline = context.deadline_after(RouteContext::kAdminTimeoutMs),
-         .traceparent = exchange.request().traceparent});
+        {.deadline = call.deadline(), .traceparent = call.request().traceparent});
     if (absl::IsFailedPrecondition(reply.status()))
-      return respond_sandbox_refusal(exchange, "not_possible", base::str(reply.status().message()));
-    if (!reply.ok())
-      return respond_error(exchange, "payment_unavailable", "The event may have taken effect.");
+      return sandbox_rejection("not_possible", base::str(reply.status().message()));
+    if (!reply.ok()) return api::problem("payment_unavailable", "The event may have taken effect.");
   }
-  const auto requested = context.pool.query(kSyncAfterSandboxEvent, {order_id.value},
-                                            context.deadline_after(RouteContext::kAdminTimeoutMs));
-  if (!requested.ok()) return respond_database_error(exchange, requested.status());
-  exchange.respond({.status = 204});
+  return call.query(kSyncAfterSandboxEvent, {order_id.value}).status();
 }
 
 }  // namespace
 
-void add_sandbox_route(AdminRouter& router, const RouteContext& context) {
-  router.add_blocking("POST", "/admin/v1/orders/{id}/sandbox",
-                      with_order_id([&context](const auto& exchange, const ids::OrderId& id) {
-                        simulate_sandbox_event(context, *exchange, id);
-                      }));
+void add_sandbox_route(api::Routes& routes, rpc::Client& payment, shop::PaymentProvider provider) {
+  routes.add(kSimulateSandboxEvent, simulate_sandbox_event, std::ref(payment), provider);
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::fulfilment_routes

@@ -1,1 +1,14 @@
 # The HTTP routes of checkouts and orders.
+
+# A separate library, so that a fuzz target can link it.
+bookstore_library(NAME stripe_event LAYER 4 HDRS stripe_event.h SRCS stripe_event.cc
+  DEPS base crypto ids json EXTERNAL absl)
+
+bookstore_library(NAME ordering_routes LAYER 6
+  HDRS checkout_stats.h fraud_labels.h order_json.h order_request.h retention_worker.h routes.h stripe_webhook.h
+       subscriptions.h timeline_routes.h
+  SRCS checkout_routes.cc checkout_stats.cc customer_routes.cc fraud_labels.cc order_json.cc order_request.cc
+       order_routes.cc personal_data_routes.cc retention_worker.cc stripe_webhook.cc subscriptions.cc timeline_routes.cc
+  DEPS api base causality checkout checkout_core contracts crypto executor_client failure_policy fulfilment
+       fulfilment_core http ids json orders orders_core outbox postgres process rpc shop_core stripe_event telemetry
+  EXTERNAL absl threads)

@@ -1,5 +1,3 @@
-#include "orchestrator/orders_api/checkout_route.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
-#include "orchestrator/admin_api/checkout_stats.h"
+#include "ordering_routes/checkout_stats.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 namespace {
 
 constexpr size_t kSamplesMax = 10'000;  // More samples would not improve the percentiles.
@@ -47,4 +47,4 @@ CheckoutStats::Snapshot CheckoutStats::take_snapshot() {
   return snapshot;
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

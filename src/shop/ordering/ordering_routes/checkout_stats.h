@@ -8,10 +8,10 @@
 #include "base/clock.h"
 #include "checkout/api/response.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 
 // Counts this process's accepted (202) and turned-away (429, 503) checkouts and measures the
-// latency of the accepted ones, for the operator console (status_stream.h). Other statuses are
+// latency of the accepted ones, for the operator console. Other statuses are
 // ignored. Thread-safe.
 class CheckoutStats {
  public:
@@ -42,4 +42,4 @@ class CheckoutStats {
   std::vector<base::DurationMs> latencies_ms_;
 };
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

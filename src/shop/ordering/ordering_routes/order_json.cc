@@ -1,11 +1,12 @@
-#include "orchestrator/admin_api/order_json.h"
+#include "ordering_routes/order_json.h"
 
 #include "base/check.h"
 #include "base/status.h"
 #include "checkout/api/response.h"
 #include "checkout/validation/step_messages.h"
+#include "json/encode.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 namespace {
 
 namespace executor = contracts::executor;
@@ -15,24 +16,12 @@ json::Value time_or_null(const std::optional<base::WallMs>& at_ms) {
   return json::Value(base::format_rfc3339(*at_ms));
 }
 
-template <class Number>
-json::Value number_or_null(const std::optional<Number>& number) {
-  if (!number) return nullptr;
-  return json::Value(*number);
-}
-
 json::Value text_or_null(const std::string& text) {
   if (text.empty()) return nullptr;
   return json::Value(text);
 }
 
-json::Array texts(const std::vector<std::string>& all) {
-  json::Array array;
-  for (const std::string& text : all) array.emplace_back(text);
-  return array;
-}
-
-json::Object address(const orders::Address& address) {
+json::Object address_json(const orders::Address& address) {
   return {{"line1", address.line1},     {"line2", address.line2},
           {"city", address.city},       {"region", address.region},
           {"country", address.country}, {"postal_code", address.postal_code}};
@@ -40,12 +29,12 @@ json::Object address(const orders::Address& address) {
 
 json::Value shipping_address(const std::optional<orders::ShippingAddress>& shipping) {
   if (!shipping) return nullptr;
-  json::Object serialized = address(shipping->address);
+  json::Object serialized = address_json(shipping->address);
   serialized["name"] = shipping->name;
   return serialized;
 }
 
-json::Value review(const orders::OperatorView& view) {
+json::Value review_json(const orders::OperatorView& view) {
   // An order that awaited its payment has `acknowledged` even if it needed no review.
   if (!view.review_until_ms) return nullptr;
   return json::Object{{"decide_until", time_or_null(view.review_until_ms)},
@@ -66,10 +55,10 @@ json::Value payment_resolution(const orders::OperatorView& view) {
                       {"resolved_at", base::format_rfc3339(resolution.resolved_at_ms)}};
 }
 
-json::Object fraud(const orders::OperatorView& view) {
+json::Object fraud_json(const orders::OperatorView& view) {
   return {{"verdict", text_or_null(view.fraud_verdict)},
-          {"score", number_or_null(view.fraud_score)},
-          {"reasons", texts(view.fraud_reasons)}};
+          {"score", json::encode(view.fraud_score)},
+          {"reasons", json::encode(view.fraud_reasons)}};
 }
 
 std::string_view text_of(executor::OrderDecision decision) {
@@ -147,24 +136,24 @@ json::Object operator_json(const orders::OperatorView& view, const DescribeResul
   if (!view.order.reason.empty()) object["reason"] = view.order.reason;
   object["operator"] =
       json::Object{{"customer", {{"name", view.customer.name}, {"email", view.customer.email}}},
-                   {"billing_address", address(view.billing_address)},
+                   {"billing_address", address_json(view.billing_address)},
                    {"shipping_address", shipping_address(view.shipping_address)},
                    {"anonymised_at", time_or_null(view.anonymised_at_ms)},
                    {"attempt", view.attempt},
-                   {"checked_attempt", number_or_null(view.checked_attempt)},
+                   {"checked_attempt", json::encode(view.checked_attempt)},
                    {"lease_left_ms", view.lease_left_ms},
-                   {"fraud", fraud(view)},
-                   {"policies", texts(view.policies)},
+                   {"fraud", fraud_json(view)},
+                   {"policies", json::encode(view.policies)},
                    {"policy_reason", text_or_null(view.policy_reason)},
-                   {"review", review(view)},
+                   {"review", review_json(view)},
                    {"pay_until", time_or_null(view.order.pay_until_ms)},
                    {"payment_provider", text_or_null(view.payment_provider)},
                    {"payment_intent", text_or_null(view.payment_intent_id)},
                    {"payment_discrepancy", text_or_null(view.payment_discrepancy)},
                    {"payment_resolution", payment_resolution(view)},
                    {"accept_before", time_or_null(view.accept_before_ms)},
-                   {"response_status", number_or_null(view.response_status)},
-                   {"key_rejections", number_or_null(view.key_rejections)},
+                   {"response_status", json::encode(view.response_status)},
+                   {"key_rejections", json::encode(view.key_rejections)},
                    {"executor_index", view.executor_index},
                    {"executor", executor_json(described)},
                    {"actions", actions(view, described)}};
@@ -178,12 +167,12 @@ json::Object listed_json(const orders::ListedOrder& order) {
           {"version", order.revision},
           {"created_at", base::format_rfc3339(order.created_at_ms)},
           {"updated_at", base::format_rfc3339(order.updated_at_ms)},
-          {"total", {{"currency", order.total.currency}, {"minor", order.total.minor}}},
+          {"total", json::encode(order.total)},
           {"fulfilment", text_or_null(order.fulfilment)},
           {"customer_name", order.customer_name},
           {"damage", text_or_null(order.damage)},
-          {"fraud_score", number_or_null(order.fraud_score)},
+          {"fraud_score", json::encode(order.fraud_score)},
           {"decide_until", time_or_null(order.review_until_ms)}};
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

@@ -1,5 +1,3 @@
-#include "orchestrator/orders_api/order_link.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -28,7 +26,7 @@ class OrderLinkTest : public BuyerTest {
   }
   std::string link_of(const Purchase& purchase) {
     return "Bearer " +
-           platform_->backends.context.customer_tokens.issue_link({purchase.id}, clock_.wall_ms());
+           platform_->backends.customer_tokens.issue_link({purchase.id}, clock_.wall_ms());
   }
   http::Response list_with(const std::string& authorization) {
     return get("/v1/customers/me/orders", {{"Authorization", authorization}});

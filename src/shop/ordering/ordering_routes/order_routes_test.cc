@@ -1,5 +1,3 @@
-#include "orchestrator/admin_api/order_routes.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

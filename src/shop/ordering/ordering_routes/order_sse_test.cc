@@ -1,5 +1,3 @@
-#include "orchestrator/orders_api/order_sse.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,5 +1,3 @@
-#include "orchestrator/orders_api/payment_route.h"
-
 #include <gmock/gmock.h>
 
 #include "tests/fakes/orchestrator/api_fixture.h"

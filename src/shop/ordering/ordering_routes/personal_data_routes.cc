@@ -1,28 +1,23 @@
-#include "orchestrator/admin_api/personal_data_routes.h"
-
 #include <algorithm>
 #include <span>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "api/request_headers.h"
 #include "base/status.h"
 #include "checkout/api/field_reader.h"
-#include "fraud_detection/features.h"
 #include "fulfilment/record_json.h"
 #include "fulfilment/store.h"
-#include "json/json.h"
-#include "orchestrator/admin_api/order_json.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
-#include "orchestrator/middleware/request_headers.h"
+#include "ordering_routes/order_json.h"
+#include "ordering_routes/routes.h"
 #include "orders/personal_data.h"
 #include "telemetry/log.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 namespace {
 
-constexpr base::DurationMs kPersonalDataTimeoutMs = 8'000;  // bookstorectl waits for 10 s.
+constexpr base::DurationMs kPersonalDataTimeoutMs = 8'000;  // The CLI waits for 10 s.
 constexpr size_t kEmailCharactersMax = 320;
 constexpr size_t kExportPageOrders = 50;
 constexpr size_t kNamedOrdersMax = 100;
@@ -63,18 +58,10 @@ CustomerRequest read_customer_fields(json::Object fields, CustomerAction action,
   return request;
 }
 
-// If the body is invalid, sends an error response and returns nullopt.
-std::optional<CustomerRequest> parse_customer_request(http::Exchange& exchange,
-                                                      CustomerAction action) {
-  if (!is_json_body(exchange.request())) {
-    respond_error(exchange, "unsupported_media_type");
-    return std::nullopt;
-  }
-  const auto document = json::parse(exchange.take_body());
-  if (!document.ok()) {
-    respond_error(exchange, "malformed_json", base::str(document.status().message()));
-    return std::nullopt;
-  }
+absl::StatusOr<CustomerRequest> parse_customer_request(api::Call& call, CustomerAction action) {
+  if (!api::is_json_body(call.request())) return api::problem("unsupported_media_type");
+  const auto document = json::parse(call.take_body());
+  if (!document.ok()) return api::problem("malformed_json", base::str(document.status().message()));
   std::vector<checkout::FieldError> errors;
   if (document->is_object()) {
     CustomerRequest request = read_customer_fields(document->get_object(), action, errors);
@@ -82,8 +69,7 @@ std::optional<CustomerRequest> parse_customer_request(http::Exchange& exchange,
   } else {
     errors.push_back({"", "wrong_type", "An object is needed."});
   }
-  respond_error(exchange, "validation_failed", "", std::move(errors));
-  return std::nullopt;
+  return api::problem("validation_failed", "", errors);
 }
 
 // Returns the operator's view of the order without the details of its processing.
@@ -100,57 +86,66 @@ json::Object exported_order(const orders::OperatorView& view, const std::string&
 
 // Returns the order's fraud record, with its features by name and without those that are 0. It is
 // read from the database, so that an export does not depend on the fraud detection service.
-absl::StatusOr<json::Value> exported_fraud_record(postgres::Pool& pool, const ids::OrderId& id,
+absl::StatusOr<json::Value> exported_fraud_record(const std::vector<std::string>& feature_names,
+                                                  postgres::Pool& pool, const ids::OrderId& id,
                                                   base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, orders::fraud_record_of(pool, id, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(json::Value record, json::parse(text, {.round_large_numbers = true}));
   json::Object features;
   if (const json::Array* values = record.at("features").if_array()) {
-    for (size_t i = 0; i < std::min(values->size(), fraud_detection::kFeatureCount); ++i) {
-      if ((*values)[i] != 0) features[fraud_detection::feature_name(i)] = (*values)[i];
+    for (size_t i = 0; i < std::min(values->size(), feature_names.size()); ++i) {
+      if ((*values)[i] != 0) features[feature_names[i]] = (*values)[i];
     }
   }
   record.as_object()["features"] = std::move(features);
   return record;
 }
 
-absl::StatusOr<json::Object> export_page(const RouteContext& context,
-                                         const CustomerRequest& request) {
-  const base::Deadline deadline = context.deadline_after(kPersonalDataTimeoutMs);
+constexpr api::Route kExportCustomer{
+    .method = "POST",
+    .path = "/admin/v1/customers/export",
+    .id = "exportCustomer",
+    .summary = "Export a customer's data",
+    .description =
+        "Returns the orders that were placed with an e-mail address, oldest first, 50 per page.",
+    .scope = operators::kOrders,
+    .audit = "customer.export",
+    .body = {"CustomerExportRequest"},
+    .responses = {{200, "One page of orders, which is empty for an unknown address.",
+                   "CustomerExport"}},
+};
+
+absl::StatusOr<json::Object> export_customer(const std::vector<std::string>& feature_names,
+                                             api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto request,
+                             parse_customer_request(call, CustomerAction::kExport));
+  const base::Deadline deadline = call.deadline_after(kPersonalDataTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(auto found,
-                             orders::orders_of_email(context.pool, request.email, request.cursor,
+                             orders::orders_of_email(call.pool(), request.email, request.cursor,
                                                      kExportPageOrders + 1, deadline));
-  json::Value next_cursor;
+  std::string next_cursor;
   if (found.size() > kExportPageOrders) {
     found.pop_back();
-    next_cursor = json::Value(found.back().id.value);
+    next_cursor = found.back().id.value;
   }
   json::Array exported;
   for (const orders::OrderOfEmail& order : found) {
-    const auto view = orders::read_operator_view(context.pool, order.id, deadline);
+    const auto view = orders::read_operator_view(call.pool(), order.id, deadline);
     if (absl::IsNotFound(view.status())) continue;  // Its retention period has just ended.
     if (!view.ok()) return view.status();
-    const auto record = exported_fraud_record(context.pool, order.id, deadline);
+    const auto record = exported_fraud_record(feature_names, call.pool(), order.id, deadline);
     if (absl::IsNotFound(record.status())) continue;
     if (!record.ok()) return record.status();
     exported.push_back(exported_order(*view, order.customer_id));
     exported.back().as_object()["fraud_record"] = *record;
     if (view->order.state != orders::State::kCompleted) continue;
     BOOKSTORE_ASSIGN_OR_RETURN(const auto fulfilled,
-                               fulfilment::read_record(context.pool, order.id, deadline));
+                               fulfilment::read_record(call.pool(), order.id, deadline));
     exported.back().as_object()["language"] = fulfilled.language;
     exported.back().as_object()["fulfilment_record"] =
-        fulfilment::fulfilment_json(fulfilled, context.pool.clock().wall_ms());
+        fulfilment::fulfilment_json(fulfilled, call.clock().wall_ms());
   }
-  return json::Object{{"orders", std::move(exported)}, {"next_cursor", std::move(next_cursor)}};
-}
-
-void export_customer(const RouteContext& context, http::Exchange& exchange) {
-  const auto request = parse_customer_request(exchange, CustomerAction::kExport);
-  if (!request) return;
-  const auto page = export_page(context, *request);
-  if (!page.ok()) return respond_database_error(exchange, page.status());
-  exchange.respond(http::json_response(200, *page));
+  return api::page(std::move(exported), next_cursor);
 }
 
 std::span<const std::string> named_orders(const std::vector<std::string>& order_ids) {
@@ -158,48 +153,57 @@ std::span<const std::string> named_orders(const std::vector<std::string>& order_
 }
 
 json::Object order_ids_json(const std::vector<std::string>& order_ids) {
-  json::Array named;
-  for (const std::string& order_id : named_orders(order_ids)) named.emplace_back(order_id);
-  return {{"count", order_ids.size()}, {"ids", std::move(named)}};
+  return {{"count", order_ids.size()}, {"ids", json::encode(named_orders(order_ids))}};
 }
 
-void erase_customer(const RouteContext& context, http::Exchange& exchange) {
-  const auto request = parse_customer_request(exchange, CustomerAction::kErase);
-  if (!request) return;
-  const auto erasure = orders::erase_customer(
-      context.pool, request->email,
-      request->dry_run ? orders::ErasureMode::kDryRun : orders::ErasureMode::kApply,
-      context.deadline_after(kPersonalDataTimeoutMs));
-  if (!erasure.ok()) return respond_database_error(exchange, erasure.status());
-  if (!erasure->unfinished.empty()) {
-    return respond_error(
-        exchange, "orders_unfinished",
+constexpr api::Route kEraseCustomer{
+    .method = "POST",
+    .path = "/admin/v1/customers/erase",
+    .id = "eraseCustomer",
+    .summary = "Erase a customer's personal data",
+    .description =
+        "Anonymises all orders that were placed with an e-mail address, in one transaction. "
+        "Amounts, lines, dates and countries remain. The request is idempotent.",
+    .scope = operators::kOrders,
+    .audit = "customer.erase",
+    .body = {"CustomerErasureRequest"},
+    .responses = {{200, "The orders that were anonymised, or would be in a dry run.",
+                   "CustomerErasure"},
+                  {409,
+                   "Nothing was erased, because the customer has unfinished orders. `detail` lists "
+                   "up to 100."}},
+    .problems = {"orders_unfinished"},
+};
+
+absl::StatusOr<json::Object> erase_customer(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto request,
+                             parse_customer_request(call, CustomerAction::kErase));
+  const auto mode = request.dry_run ? orders::ErasureMode::kDryRun : orders::ErasureMode::kApply;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto erasure,
+                             orders::erase_customer(call.pool(), request.email, mode,
+                                                    call.deadline_after(kPersonalDataTimeoutMs)));
+  if (!erasure.unfinished.empty()) {
+    return api::problem(
+        "orders_unfinished",
         absl::StrCat("Nothing was erased, because these orders are unfinished, have copies left to "
                      "ship, or have an open refund, withdrawal or dispute. Finish, ship or refund "
                      "them first: ",
-                     absl::StrJoin(named_orders(erasure->unfinished), ", ")));
+                     absl::StrJoin(named_orders(erasure.unfinished), ", ")));
   }
-  if (!request->dry_run) {
+  if (!request.dry_run) {
     telemetry::log(telemetry::Level::kInfo, "customer_erased",
-                   {{"orders", std::to_string(erasure->finished.size())}});
+                   {{"orders", std::to_string(erasure.finished.size())}});
   }
-  exchange.respond(
-      http::json_response(200, json::Object{{"dry_run", request->dry_run},
-                                            {"orders", order_ids_json(erasure->finished)},
-                                            {"related_orders", order_ids_json(erasure->related)}}));
+  return json::Object{{"dry_run", request.dry_run},
+                      {"orders", order_ids_json(erasure.finished)},
+                      {"related_orders", order_ids_json(erasure.related)}};
 }
 
 }  // namespace
 
-void add_personal_data_routes(AdminRouter& router, const RouteContext& context) {
-  router.add_blocking("POST", "/admin/v1/customers/export",
-                      [&context](const std::shared_ptr<http::Exchange>& exchange) {
-                        export_customer(context, *exchange);
-                      });
-  router.add_blocking("POST", "/admin/v1/customers/erase",
-                      [&context](const std::shared_ptr<http::Exchange>& exchange) {
-                        erase_customer(context, *exchange);
-                      });
+void add_personal_data_routes(api::Routes& routes, const std::vector<std::string>& feature_names) {
+  routes.add(kExportCustomer, export_customer, feature_names);
+  routes.add(kEraseCustomer, erase_customer);
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

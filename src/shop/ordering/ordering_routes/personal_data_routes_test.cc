@@ -1,5 +1,3 @@
-#include "orchestrator/admin_api/personal_data_routes.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -29,12 +27,12 @@ TEST_F(PersonalDataRoutesTest, ExportReturnsEveryOrderOfTheAddressInPages) {
       "CASE WHEN i > 50 THEN 'bob@example.org' ELSE customer_email END))).* "
       "FROM orders.orders o, generate_series(1, 52) i");
   const json::Value first = document_of(post("export", ada_));
-  EXPECT_EQ(first.at("orders").as_array().size(), 50u);
+  EXPECT_EQ(first.at("items").as_array().size(), 50u);
   json::Object next = ada_;
   next["cursor"] = first.at("next_cursor");
   const json::Value last = document_of(post("export", next));
   EXPECT_TRUE(last.at("next_cursor").is_null());
-  ASSERT_EQ(last.at("orders").as_array().size(), 1u);
+  ASSERT_EQ(last.at("items").as_array().size(), 1u);
   EXPECT_THAT(json::write(last),
               testing::AllOf(testing::HasSubstr(order_id), testing::HasSubstr("1 Road"),
                              testing::HasSubstr("Dune"), testing::HasSubstr("\"cus_")));
@@ -47,7 +45,7 @@ TEST_F(PersonalDataRoutesTest, FraudRecordIsExportedAndErasedThroughTheDatabase)
   sql("INSERT INTO fraud.assessment SELECT order_id, 1, 1, 1, 1, 1, 1, '{2.5,0}', '{}' "
       "FROM orders.orders");
   sql("INSERT INTO fraud.label SELECT order_id, true, 'refund', 1, 1, 1, '' FROM orders.orders");
-  const json::Value record = document_of(post("export", ada_)).at_pointer("/orders/0/fraud_record");
+  const json::Value record = document_of(post("export", ada_)).at_pointer("/items/0/fraud_record");
   EXPECT_EQ(json::write(record.at("features")),
             json::write(json::Object{{"card_attempts_1min", 2.5}}));
   EXPECT_EQ(record.at("label").at("source"), "refund");

@@ -1,4 +1,4 @@
-#include "orchestrator/retention_worker.h"
+#include "ordering_routes/retention_worker.h"
 
 #include <utility>
 
@@ -6,7 +6,7 @@
 #include "postgres/decode.h"
 #include "telemetry/throttle.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 namespace {
 
 constexpr base::DurationMs kRetentionBatchTimeoutMs = 5'000;
@@ -179,4 +179,4 @@ void RetentionWorker::export_metrics(telemetry::Registry& metrics) const {
                          [this] { return failures_.load(); });
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

@@ -1,4 +1,4 @@
-#include "orchestrator/retention_worker.h"
+#include "ordering_routes/retention_worker.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,6 +8,10 @@
 
 namespace bookstore::orchestrator {
 namespace {
+
+using ordering_routes::read_retention_options;
+using ordering_routes::RetentionOptions;
+using ordering_routes::RetentionWorker;
 
 // A clock that a test can shift, so that the database clock appears to jump or to be wrong.
 class ShiftedClock final : public base::Clock {

@@ -1,4 +1,4 @@
-#include "orchestrator/payments_api/stripe_event.h"
+#include "ordering_routes/stripe_event.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -15,7 +15,7 @@
 #include "crypto/hash.h"
 #include "json/json.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 
 StripeSignature check_stripe_signature(std::string_view header, std::string_view body,
                                        std::span<const crypto::Secret> secrets,
@@ -67,4 +67,4 @@ StripeEvent read_stripe_event(std::string_view body, bool live) {
   return {.refunded_intent_id = intent_id};
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

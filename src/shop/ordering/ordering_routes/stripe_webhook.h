@@ -1,16 +1,28 @@
 #pragma once
 
-#include "http/router.h"
-#include "orchestrator/route_context.h"
+#include <memory>
+#include <vector>
 
-namespace bookstore::orchestrator {
+#include "api/call.h"
+#include "checkout/runner.h"
+#include "crypto/secret.h"
+#include "shop/payment_provider.h"
+#include "telemetry/metrics.h"
 
-// Registers POST /v1/webhooks/stripe. A signed event only marks its order as due, and the worker
-// then reads the payment from Stripe (docs/protocol.md A10). The response is 204 once the mark is
-// committed, or at once if the event concerns no order.
-void add_stripe_webhook_route(http::Router& router, const RouteContext& context);
+namespace bookstore::ordering_routes {
 
-// Returns true if `request` is a webhook call with a valid signature.
-bool is_from_stripe(const RouteContext& context, const http::Request& request);
+struct StripeWebhook {
+  checkout::Runner& runner;
+  shop::PaymentProvider provider;
+  // The signing secrets. If null, the route responds with `no_such_webhook`.
+  std::shared_ptr<const std::vector<crypto::Secret>> secrets;
+};
 
-}  // namespace bookstore::orchestrator
+// Adds POST /v1/webhooks/stripe. A signed event only marks its order as due, and the worker then
+// reads the payment from Stripe (docs/protocol.md A10). The response is 204 once the mark is
+// committed, or at once if the event concerns no order. No limit applies to a signed event. The
+// runner, `clock` and `metrics` must outlive the server.
+void add_stripe_webhook_route(api::Routes& routes, const StripeWebhook& webhook,
+                              const base::Clock& clock, telemetry::Registry& metrics);
+
+}  // namespace bookstore::ordering_routes

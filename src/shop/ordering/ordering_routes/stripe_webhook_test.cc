@@ -1,13 +1,16 @@
-#include "orchestrator/payments_api/webhook_route.h"
+#include "ordering_routes/stripe_webhook.h"
 
 #include <gtest/gtest.h>
 
 #include "crypto/hash.h"
-#include "orchestrator/payments_api/stripe_event.h"
+#include "ordering_routes/stripe_event.h"
 #include "tests/fakes/orchestrator/platform.h"
 
 namespace bookstore::orchestrator {
 namespace {
+
+using ordering_routes::check_stripe_signature;
+using ordering_routes::StripeSignature;
 
 std::vector<crypto::Secret> signing_secrets() {
   std::vector<crypto::Secret> secrets;

@@ -1,4 +1,4 @@
-#include "orchestrator/orders_api/subscription_registry.h"
+#include "ordering_routes/subscriptions.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,6 +8,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
+using ordering_routes::SubscriptionRegistry;
 using orders::State;
 using ::testing::HasSubstr;
 

@@ -1,42 +1,83 @@
-#include "orchestrator/orders_api/timeline_route.h"
-
-#include <memory>
+#include "ordering_routes/timeline_routes.h"
 
 #include "base/status.h"
 #include "causality/shiviz.h"
-#include "ids/ids.h"
-#include "json/json.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
+#include "ordering_routes/order_request.h"
+#include "ordering_routes/routes.h"
 #include "telemetry/log.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 namespace {
 
-using ExchangePtr = std::shared_ptr<http::Exchange>;
-
-http::Response timeline_response(const ids::OrderId& order_id, const orders::StoredTimeline& stored,
-                                 bool shiviz) {
-  if (!shiviz) return http::json_response(200, timeline_json(order_id, stored));
+api::Result timeline_response(const ids::OrderId& order_id, bool shiviz, api::Call& call) {
+  const auto stored = orders::read_timeline(call.pool(), order_id, call.deadline());
+  if (absl::IsNotFound(stored.status())) return api::problem("no_such_order");
+  if (!stored.ok()) {
+    telemetry::log(telemetry::Level::kWarning, "timeline_read_failed",
+                   {{"order_id", order_id.value}, {"reason", base::describe(stored.status())}});
+    return api::problem("database_unavailable");
+  }
+  if (!shiviz) return http::json_response(200, timeline_json(order_id, *stored));
   http::Response response =
       http::text_response(200, causality::shiviz_header() +
-                                   causality::shiviz_execution(order_id.value, stored.timeline));
+                                   causality::shiviz_execution(order_id.value, stored->timeline));
   response.headers.set("Content-Disposition",
                        "inline; filename=\"" + order_id.value + ".shiviz.log\"");
   return response;
 }
 
-void respond_with_timeline(const RouteContext& context, const ExchangePtr& exchange,
-                           const ids::OrderId& order_id, bool shiviz) {
-  const auto stored = orders::read_timeline(
-      context.pool, order_id, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
-  if (absl::IsNotFound(stored.status())) return respond_error(*exchange, "no_such_order");
-  if (!stored.ok()) {
-    telemetry::log(telemetry::Level::kWarning, "timeline_read_failed",
-                   {{"order_id", order_id.value}, {"reason", base::describe(stored.status())}});
-    return respond_error(*exchange, "database_unavailable");
-  }
-  exchange->respond(timeline_response(order_id, *stored, shiviz));
+constexpr api::Route kGetOrderTimeline{
+    .method = "GET",
+    .path = "/v1/orders/{id}/timeline",
+    .id = "getOrderTimeline",
+    .tag = "orders",
+    .summary = "Get an order's timeline",
+    .description =
+        "Requires a bearer token with the scope `read`. Returns the order's events from all hosts "
+        "with their vector clocks, in causal order. With `format=shiviz`, returns a log file for "
+        "[ShiViz](https://bestchai.bitbucket.io/shiviz/).\n\n"
+        "If events were lost in a process crash, the remaining events are renumbered and `missing` "
+        "reports the loss. The ShiViz log reports it in a comment event.",
+    .caller = api::Caller::kOperatorToken,
+    .scope = operators::kRead,
+    .audit = "order.read",
+    .limit = api::Limit::kOrder,
+    .dispatch = api::Dispatch::kPurchase,
+    .starts_on_http_thread = true,
+    .parameters = {{"id", "OrderId"},
+                   {"format",
+                    R"({"type": "string", "enum": ["json", "shiviz"], "default": "json"})"}},
+    .responses = {{.status = 200,
+                   .description = "The events recorded so far.",
+                   .schema = "Timeline",
+                   .headers = {"Content-Disposition"},
+                   .media = {"application/json", "text/plain"}},
+                  {400, "The request is malformed or `format` is invalid."}},
+    .problems = {"no_such_order"},
+};
+
+// Browsers send the session cookie only under /admin.
+constexpr api::Route kGetAdminOrderTimeline{
+    .method = "GET",
+    .path = "/admin/v1/orders/{id}/timeline",
+    .id = "getAdminOrderTimeline",
+    .summary = "Get an order's timeline",
+    .description =
+        "The same as `GET /v1/orders/{id}/timeline`, but also accepts the session cookie.",
+    .scope = operators::kRead,
+    .audit = "order.read",
+    .starts_on_http_thread = true,
+    .parameters = kGetOrderTimeline.parameters,
+    .responses = kGetOrderTimeline.responses,
+    .problems = {"no_such_order"},
+};
+
+api::DeferredResult show_timeline(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
+  const std::string format = call.parameter("format").value_or("json");
+  if (format != "json" && format != "shiviz")
+    return api::invalid_parameter("format", "invalid", "Must be json or shiviz.");
+  return call.dispatch(std::bind_front(timeline_response, order_id, format == "shiviz"));
 }
 
 }  // namespace
@@ -62,23 +103,9 @@ json::Object timeline_json(const ids::OrderId& order_id, const orders::StoredTim
                       {"missing", std::move(missing)}};
 }
 
-void add_timeline_routes(AdminRouter& router, const RouteContext& context) {
-  const http::Handler handler = [&context](const ExchangePtr& exchange) {
-    auto order_id = ids::parse_order_id(exchange->request().path_param("id"));
-    if (!order_id) return respond_error(*exchange, "no_such_order");
-    const std::string format = exchange->request().query_value("format").value_or("json");
-    if (format != "json" && format != "shiviz") {
-      return respond_error(*exchange, "invalid_parameter", "",
-                           {{"query:format", "invalid", "Must be json or shiviz."}});
-    }
-    run_on_database_thread(
-        context, exchange,
-        [&context, exchange, order_id = std::move(*order_id), shiviz = format == "shiviz"] {
-          respond_with_timeline(context, exchange, order_id, shiviz);
-        });
-  };
-  for (const char* pattern : {"/v1/orders/{id}/timeline", "/admin/v1/orders/{id}/timeline"})
-    router.add("GET", pattern, handler, {"application/json", "text/plain"});
+void add_timeline_routes(api::Routes& routes) {
+  routes.add(kGetOrderTimeline, show_timeline);
+  routes.add(kGetAdminOrderTimeline, show_timeline);
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

@@ -1,5 +1,3 @@
-#include "orchestrator/orders_api/timeline_route.h"
-
 #include <gtest/gtest.h>
 
 #include "causality/shiviz.h"
@@ -46,7 +44,7 @@ TEST_F(TimelineRoute, ShivizLogIsValid) {
 }
 
 TEST_F(TimelineRoute, RequestAboveDatabaseLimitReturnsOverloaded) {
-  failure_policy::AdaptiveLimit& limit = platform_->backends.context.database_limit;
+  failure_policy::AdaptiveLimit& limit = platform_->backends.database_limit;
   int admitted = 0;
   while (limit.try_acquire(failure_policy::TrafficClass::kCheckout)) ++admitted;
   EXPECT_EQ(code(timeline(kOrder)), "overloaded");

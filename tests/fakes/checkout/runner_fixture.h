@@ -52,19 +52,23 @@ struct Platform {
         histories({}, TestDatabase::shared().pool()),
         catalogue(TestDatabase::shared().pool()),
         threads("checkout", checkouts_max, 0),
-        runner(std::move(config), {.verification = verification,
-                                   .fraud = fraud,
-                                   .suggestions = suggestions,
-                                   .payment = payment,
-                                   .executor = executor,
-                                   .orders = orders,
-                                   .histories = histories,
-                                   .pool = TestDatabase::shared().pool(),
-                                   .platform_key = key,
-                                   .threads = threads,
-                                   .clock = clock,
-                                   .random = random,
-                                   .metrics = metrics}) {}
+        runner(std::move(config), runner_services()) {}
+
+  Runner::Services runner_services() {
+    return {.verification = verification,
+            .fraud = fraud,
+            .suggestions = suggestions,
+            .payment = payment,
+            .executor = executor,
+            .orders = orders,
+            .histories = histories,
+            .pool = TestDatabase::shared().pool(),
+            .platform_key = key,
+            .threads = threads,
+            .clock = clock,
+            .random = random,
+            .metrics = metrics};
+  }
 
   std::vector<std::string> addresses_of(std::string FakeServices::*service) const {
     std::vector<std::string> addresses = {services.*service};

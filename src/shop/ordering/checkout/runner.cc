@@ -108,7 +108,8 @@ class Runner::Impl {
 
   void start_workers() {
     BOOKSTORE_CHECK(lease_recovery_ == nullptr, "start_workers() called twice");
-    lease_recovery_ = std::make_unique<LeaseRecovery>(context_);
+    lease_recovery_ =
+        std::make_unique<LeaseRecovery>(context_, context_.config.recovery_interval_ms);
     cleanup_worker_ = std::make_unique<CleanupWorker>(context_);
     payments_.start();
   }

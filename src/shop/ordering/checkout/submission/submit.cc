@@ -105,7 +105,6 @@ namespace {
 constexpr size_t kTakeoverThreads = 32;
 // After a Submit succeeds, so that one statement takes over several orders.
 constexpr base::DurationMs kTakeoverLingerMs = 10;
-constexpr base::DurationMs kFirstTakeoverMaxMs = 1'000;
 constexpr int kIntervalsPerSweep = 30;
 constexpr size_t kOverdueReviewsMax = 32;
 constexpr size_t kSweepMax = 1'000;
@@ -128,10 +127,9 @@ postgres::OutageLog& sweep_outages() {
 
 }  // namespace
 
-LeaseRecovery::LeaseRecovery(Context& context)
+LeaseRecovery::LeaseRecovery(Context& context, base::DurationMs initial_delay_ms)
     : context_(context), leases_({{"takeover", kTakeoverThreads}}) {
-  const auto delay_ms = std::min(context_.config.recovery_interval_ms, kFirstTakeoverMaxMs);
-  leases_.start({.initial_delay_ms = delay_ms}, [this] {
+  leases_.start({.initial_delay_ms = initial_delay_ms}, [this] {
     if (leases_.free_threads() > 0) take_over_expired();
     if (context_.services.clock.steady_ms() >= sweep_at_ms_) sweep();
     return context_.config.recovery_interval_ms;

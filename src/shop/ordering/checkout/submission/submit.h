@@ -50,9 +50,9 @@ absl::StatusOr<contracts::executor::SubmitRequest> parse_stored_submit(
 // Every orchestrator runs one; compare-and-set on the row resolves races between them.
 class LeaseRecovery {
  public:
-  // Starts the thread. `context` must outlive this object. The destructor waits for the calls in
-  // flight, which all have timeouts.
-  explicit LeaseRecovery(Context& context);
+  // Starts the thread, which first polls after `initial_delay_ms`. `context` must outlive this
+  // object. The destructor waits for the calls in flight, which all have timeouts.
+  LeaseRecovery(Context& context, base::DurationMs initial_delay_ms);
 
  private:
   void take_over_expired();

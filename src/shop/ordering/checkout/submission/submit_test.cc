@@ -1,5 +1,7 @@
 // Tests how a checkout uses the executor's reported time and handles full disks and a closed
 // checkout.
+#include "checkout/submission/submit.h"
+
 #include <thread>
 
 #include "tests/fakes/checkout/runner_fixture.h"
@@ -73,19 +75,16 @@ TEST_F(SubmitTest, AcceptBeforeIsBasedOnExecutorClock) {
 
 TEST_F(SubmitTest, BacklogOfSeveralRoundsIsResubmittedWithinOneInterval) {
   constexpr int kOrders = 70;
-  // No second interval begins during the test.
-  platform_.emplace(Runner::Config{.request_ms = 15'000,
-                                   .unconfirmed_cards_max = unconfirmed_cards_max_,
-                                   .lease_ms = 20'000,
-                                   .recovery_interval_ms = 3'600'000},
-                    kThreads, /*two_instances=*/false);
   for (int i = 0; i < kOrders; ++i)
     ASSERT_EQ(checkout(cart(), "a-key-of-the-backlog-" + std::to_string(i)).status, 202);
   ASSERT_EQ(count("orders.orders WHERE state = 'submitting'"), kOrders);
   expire_leases();
   // The first sweep deletes these rows.
   ASSERT_GT(sql("UPDATE orders.card_attempt SET at_ms = 0").affected(), 0);
-  platform_->runner.start_workers();
+  // No second interval begins during the test.
+  Context context({.lease_ms = 20'000, .recovery_interval_ms = 3'600'000},
+                  platform_->runner_services());
+  const LeaseRecovery recovery(context, /*initial_delay_ms=*/0);
   while (count("orders.card_attempt") > 0) std::this_thread::yield();
   const base::Deadline expiry = deadline();
   while (count("orders.orders WHERE state = 'accepted'") < kOrders)

@@ -11,12 +11,14 @@
 
 namespace bookstore::http {
 
-// A UserAgent for the plain HTTP port of one trusted server, as probes, the demo and tests need it.
+// A UserAgent for one trusted server, as probes, the demo and tests need it.
 // Not thread-safe.
 class Client {
  public:
-  // `clock` must outlive the client.
+  // Uses plain HTTP. `clock` must outlive the client.
   Client(const std::string& host, int port, const base::Clock& clock);
+  // `url` is http[s]://HOST[:PORT][/PATH] without a trailing slash, and precedes every target.
+  Client(std::string url, UserAgentOptions options, const base::Clock& clock);
 
   // Sends a request and returns the response, whatever its HTTP status. `target` is the path and
   // query. Returns UNAVAILABLE if the connection fails or the response is invalid or too large, and
@@ -30,9 +32,9 @@ class Client {
   void set_response_observer(ResponseObserver observer);
 
  private:
-  const std::string address_;  // HOST:PORT
+  const std::string url_;
   const base::Clock& clock_;
-  UserAgent agent_{UserAgentOptions()};
+  UserAgent agent_;
   ResponseObserver observer_;
 };
 

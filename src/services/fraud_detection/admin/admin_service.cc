@@ -246,17 +246,23 @@ absl::StatusOr<fraud::ListModelsReply> AdminService::list_models(const fraud::Li
     summary.set_created_by(model.created_by);
     summary.set_created_at_ms(model.created_at_ms);
     summary.set_state_changed_at_ms(model.state_changed_at_ms);
-    summary.set_error(base::str(parse_model(model.document).status().message()));
+    const auto parsed = parse_model(model.document);
+    summary.set_error(base::str(parsed.status().message()));
+    if (!parsed.ok()) continue;
+    summary.set_trained_orders(static_cast<int64_t>(parsed->trained_on.orders));
+    summary.set_trained_frauds(static_cast<int64_t>(parsed->trained_on.frauds));
+    summary.set_trained_until_ms(parsed->trained_on.last_ms);
   }
   return reply;
 }
 
-absl::Status AdminService::check_is_better(const Model& candidate) {
+absl::StatusOr<std::string> AdminService::check_is_better(const Model& candidate) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto orders, store::read_orders(pool_, {.from_ms = candidate.trained_on.last_ms + 1}));
   const PromotionCheck check = check_promotion(store::examples_of(orders), candidate,
                                                *rules_.rules(), stored_.snapshot()->active.get());
-  return check.passed ? absl::OkStatus() : refused("model_not_better", check.explanation);
+  if (check.passed) return check.explanation;
+  return refused("model_not_better", check.explanation);
 }
 
 absl::StatusOr<fraud::PromoteModelReply> AdminService::promote_model(
@@ -266,12 +272,12 @@ absl::StatusOr<fraud::PromoteModelReply> AdminService::promote_model(
   if (stored == models.end()) return not_found("model_not_found", "no model has this version");
   const auto model = parse_model(stored->document);
   if (!model.ok()) return refused("model_invalid", base::view(model.status().message()));
+  fraud::PromoteModelReply reply;
   if (stored->state != fraud::MODEL_STATE_ACTIVE) {
     BOOKSTORE_RETURN_IF_ERROR(writer_.flush(deadline));
     BOOKSTORE_RETURN_IF_ERROR(stored_.refresh(deadline));
-    BOOKSTORE_RETURN_IF_ERROR(check_is_better(*model));
+    BOOKSTORE_ASSIGN_OR_RETURN(*reply.mutable_comparison(), check_is_better(*model));
   }
-  fraud::PromoteModelReply reply;
   BOOKSTORE_ASSIGN_OR_RETURN(*reply.mutable_previous_version(),
                              store::promote_model(pool_, request.version(), deadline));
   return reply;

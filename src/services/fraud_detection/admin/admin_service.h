@@ -56,8 +56,9 @@ class AdminService {
   // Returns the key of the subject that a valid request names.
   absl::StatusOr<SubjectKey> key_of(const contracts::fraud::PutListEntryRequest& request,
                                     base::Deadline deadline);
-  // Returns `model_not_better` unless `candidate` beats the current scorer on later orders.
-  absl::Status check_is_better(const Model& candidate);
+  // Explains how `candidate` beats the current scorer on later orders, or returns
+  // `model_not_better`.
+  absl::StatusOr<std::string> check_is_better(const Model& candidate);
 
   postgres::Pool& pool_;
   const SubjectKeys& keys_;

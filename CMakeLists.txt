@@ -27,7 +27,7 @@ foreach(folder IN ITEMS
     services/inventory services/payment services/payment/stripe shop/ordering/checkout services/order_executor tools/platform
     shop/catalogue/covers shop/fulfilment/fulfilment shop/fulfilment/documents shop/fulfilment/outbox
     # layer 5
-    shop/ordering/ordering_routes shop/fulfilment/fulfilment_routes
+    shop/catalogue/catalogue_routes shop/ordering/ordering_routes shop/fulfilment/fulfilment_routes
     services/orchestrator tools/cli)
   add_subdirectory(src/${folder})
 endforeach()

@@ -48,7 +48,9 @@ absl::StatusOr<std::optional<int64_t>> Call::id_cursor() const {
 JsonResult Call::json_body() {
   const std::string body = take_body();
   if (!body.empty() && !is_json_body(request())) return problem("unsupported_media_type");
-  auto document = json::parse(body.empty() ? "{}" : body);
+  // The server has limited the size.
+  const std::string_view text = body.empty() ? "{}" : std::string_view(body);
+  auto document = json::parse(text, {.max_bytes = text.size()});
   if (!document.ok()) return problem("malformed_json", base::view(document.status().message()));
   return document;
 }

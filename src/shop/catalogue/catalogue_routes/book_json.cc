@@ -1,19 +1,12 @@
-#include "orchestrator/catalogue_api/book_json.h"
+#include "catalogue_routes/book_json.h"
 
 #include "catalogue/book_names.h"
 #include "checkout/api/suggestion_json.h"
 #include "http/message.h"
-#include "json/json.h"
+#include "json/encode.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
-
-template <class Range>
-json::Array texts(const Range& range) {
-  json::Array array;
-  for (const auto& text : range) array.push_back(json::Value(text));
-  return array;
-}
 
 void set_unless_empty(json::Object& object, const char* name, std::string_view text) {
   if (!text.empty()) object[name] = std::string(text);
@@ -24,7 +17,7 @@ void set_offer_members(json::Object& object, const catalogue::Book& book) {
   set_unless_empty(object, "binding", name_of(book.binding));
   set_unless_empty(object, "condition", name_of(book.condition));
   set_unless_empty(object, "condition_note", book.condition_note);
-  object["price"] = {{"currency", book.price.currency}, {"minor", book.price.minor}};
+  object["price"] = json::encode(book.price);
 }
 
 json::Array contributors_json(const std::vector<catalogue::Contributor>& contributors) {
@@ -49,10 +42,10 @@ json::Object book_fields_json(const catalogue::Book& book) {
   object["id"] = book.id;
   if (book.isbn13) object["isbn13"] = *book.isbn13;
   object["title"] = book.title;
-  object["authors"] = texts(book.authors);
+  object["authors"] = json::encode(book.authors);
   if (book.year) object["year"] = *book.year;
   object["language"] = book.language;
-  object["subjects"] = texts(book.subjects);
+  object["subjects"] = json::encode(book.subjects);
   object["description"] = book.description;
   set_unless_empty(object, "subtitle", book.subtitle);
   if (!book.contributors.empty()) object["contributors"] = contributors_json(book.contributors);
@@ -62,10 +55,10 @@ json::Object book_fields_json(const catalogue::Book& book) {
     series["name"] = book.series;
     set_unless_empty(series, "volume", book.volume);
   }
-  if (!book.other_titles.empty()) object["other_titles"] = texts(book.other_titles);
+  if (!book.other_titles.empty()) object["other_titles"] = json::encode(book.other_titles);
   set_unless_empty(object, "publication_date", book.publication_date);
   set_unless_empty(object, "supplier_availability", name_of(book.availability));
-  if (!book.barcodes.empty()) object["barcodes"] = texts(book.barcodes);
+  if (!book.barcodes.empty()) object["barcodes"] = json::encode(book.barcodes);
   set_offer_members(object, book);
   return object;
 }
@@ -97,4 +90,4 @@ json::Object suggestion_json(const contracts::suggestions::Suggestion& suggestio
   return object;
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

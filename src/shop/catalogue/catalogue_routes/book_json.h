@@ -8,7 +8,7 @@
 #include "contracts/methods.h"
 #include "json/fwd.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 
 // Returns the URL path of the cover image `name`.
 std::string cover_path(const std::string& name);
@@ -27,4 +27,4 @@ std::string book_path(const std::string& book_id);
 // Returns the API representation of a suggestion, with a link to its book.
 json::Object suggestion_json(const contracts::suggestions::Suggestion& suggestion);
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

@@ -1,4 +1,4 @@
-#include "orchestrator/admin_api/books/book_record.h"
+#include "catalogue_routes/book_record.h"
 
 #include <algorithm>
 #include <map>
@@ -7,10 +7,10 @@
 #include "absl/strings/str_replace.h"
 #include "catalogue/book_names.h"
 #include "catalogue/import/book_validation.h"
+#include "catalogue_routes/book_json.h"
 #include "json/json.h"
-#include "orchestrator/catalogue_api/book_json.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
 constexpr size_t kRecordErrorsMax = 50;
@@ -201,4 +201,4 @@ catalogue::BookRow read_book_record(const json::Value& record, const std::string
   return row;
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

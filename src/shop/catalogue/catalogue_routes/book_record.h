@@ -7,8 +7,8 @@
 #include "http/problem.h"
 #include "json/fwd.h"
 
-// The JSON form of a book in the admin API (BookRecord in openapi.json). Pure functions.
-namespace bookstore::orchestrator {
+// The JSON form of a book in the admin API (BookRecord in schemas.json). Pure functions.
+namespace bookstore::catalogue_routes {
 
 json::Object book_record_json(const catalogue::EditableBook& book);
 
@@ -17,4 +17,4 @@ json::Object book_record_json(const catalogue::EditableBook& book);
 catalogue::BookRow read_book_record(const json::Value& record, const std::string& path_id,
                                     std::vector<http::ProblemError>& errors);
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

@@ -1,46 +1,126 @@
-#include "orchestrator/catalogue_api/book_routes.h"
+#include <utility>
 
+#include "api/request_headers.h"
 #include "base/bytes.h"
+#include "catalogue_routes/book_json.h"
+#include "catalogue_routes/book_search.h"
+#include "catalogue_routes/exclusion_routes.h"
+#include "catalogue_routes/routes.h"
+#include "catalogue_routes/stale_cache.h"
+#include "covers/store.h"
 #include "ids/ids.h"
 #include "json/json.h"
-#include "orchestrator/catalogue_api/book_json.h"
-#include "orchestrator/catalogue_api/book_page.h"
-#include "orchestrator/catalogue_api/book_search.h"
-#include "orchestrator/middleware/problems.h"
-#include "orchestrator/middleware/request_headers.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
-using ExchangePtr = std::shared_ptr<http::Exchange>;
-
-void list_books(const RouteContext& context, const ExchangePtr& exchange,
-                const catalogue::BrowseRequest& request) {
-  const auto deadline = context.deadline_after(RouteContext::kReadTimeoutMs);
-  auto page = context.catalogue.list(request, deadline);
-  if (page.status().code() == absl::StatusCode::kInvalidArgument) {
-    return respond_invalid_cursor(*exchange);
-  }
-  if (!page.ok()) return respond_database_error(*exchange, page.status());
-  respond_with_page(context, exchange, request,
-                    {.books = std::move(page->books),
-                     .next_cursor = std::move(page->next_cursor),
-                     .counts = counts_or_none(context, request, std::nullopt, deadline)},
-                    deadline);
+constexpr api::Route kListBooks{
+    .method = "GET",
+    .path = "/v1/books",
+    .id = "listBooks",
+    .tag = "books",
+    .summary = "List or search books",
+    .description =
+        "Without `q`, lists all books, sorted by title unless `sort` is set.\n\n"
+        "With `q`, returns the best matches from keyword search, semantic search or both. You can "
+        "search by title, by author (surname first or last, or spelled phonetically), by series "
+        "and volume (`dune 3`), by ISBN-10 or ISBN-13 in any format, or by a scanned barcode. "
+        "Search ignores case and accents, and tolerates a typo. If the shop has multilingual "
+        "search turned on, the query may be in another language than the books. If no book "
+        "matches, `items` is empty and `suggestions` lists near matches.\n\n"
+        "A search returns at most 150 results. Each page is computed separately, so pages are "
+        "consistent only while the catalogue does not change. An unknown query parameter is "
+        "rejected with an error that names it.",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kSearch,
+    .cost = search_cost,
+    .dispatch = api::Dispatch::kCatalogue,
+    .starts_on_http_thread = true,
+    .parameters =
+        {{.name = "q",
+          .schema = "SearchText",
+          .description = "The search query: keywords, a title, an author, a series, an ISBN, a "
+                         "barcode or a description of the book.",
+          .example = "a whale and a captain"},
+         {"mode", R"({"type": "string", "enum": ["keyword", "semantic", "hybrid"],
+         "default": "hybrid"})",
+          "Selects keyword search, semantic search or both. Ignored without `q`."},
+         {.name = "language",
+          .schema = "string",
+          .description = "Returns only books in this language, given as an ISO 639 code or name.",
+          .example = "en"},
+         {.name = "subject",
+          .schema = "SearchText",
+          .description = "Returns only books with this subject. Ignores case and accents.",
+          .example = "science fiction"},
+         {.name = "author",
+          .schema = "SearchText",
+          .description = "Returns only books with this author or contributor. Accepts a full or "
+                         "partial name, with words in any order. Ignores case and accents.",
+          .example = "Le Guin"},
+         {"publisher", "SearchText",
+          "Returns only books from this publisher. Ignores case and accents."},
+         {"series", "SearchText",
+          "Returns only books of this series, by default in the order of their volumes. Ignores "
+          "case and accents."},
+         {"binding", "Binding", "Returns only books with this binding."},
+         {"condition", "Condition",
+          "Returns only books in this condition. `used` matches every grade except `new`."},
+         {"supplier_availability", "SupplierAvailability",
+          "Returns only books with this availability at the supplier."},
+         {"max_price", R"({"type": "integer", "minimum": 0, "maximum": 100000000})",
+          "Returns only books that cost at most this amount, in minor units of their currency."},
+         {"in_stock", R"({"type": "boolean", "default": false})",
+          "If `true`, returns only books that are in stock."},
+         {"sort", R"({"type": "string", "enum": ["relevance", "title", "-title",
+         "price", "-price", "year", "-year", "newest"]})",
+          "The sort order of the books or search results. A leading `-` reverses it, and `newest` "
+          "is an alias of `-year`. Ties are sorted by title. The default, `relevance`, puts the "
+          "best match first, or without `q` sorts by title, or by volume if `series` is set."},
+         api::page_limit(100, 20, "The maximum number of books per page."),
+         {"page", R"({"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1})",
+          "The page number, as an alternative to `cursor`. A page past the end is empty."},
+         {"cursor", "string",
+          "The `next_cursor` of the previous page. Keep the other parameters unchanged. Unlike "
+          "`page`, a cursor does not skip or repeat books when others are added or removed."},
+         {"If-None-Match"}},
+    .responses =
+        {{.status = 200,
+          .description = "A page of results.",
+          .schema = "BookPage",
+          .headers = {"ETag", "Cache-Control", "Age", "Link"},
+          .links =
+              R"({"book": {"operationId": "getBook", "parameters": {"id": "$response.body#/items/0/id"},
+         "description": "Get the first book on the page."}, "similar": {"operationId": "listSimilarBooks",
+         "parameters": {"id": "$response.body#/items/0/id"}, "description": "List books similar to the first book on the page."}})"},
+         {.status = 304,
+          .description = "The resource has not changed.",
+          .headers = {"ETag", "Cache-Control"}}},
+};
+api::DeferredResult list_books(const Services& services, api::Call& call) {
+  auto read = catalogue::read_browse_request(call.request().query);
+  if (const auto* bad = std::get_if<catalogue::BadParameter>(&read))
+    return api::invalid_parameter(bad->name, "invalid", bad->reason);
+  auto& request = std::get<catalogue::BrowseRequest>(read);
+  if (!request.query.empty()) return search_books(services, call, std::move(request));
+  if (!request.cursor.empty() && !ids::valid_book_id(request.cursor)) return api::invalid_cursor();
+  return call.dispatch([services, request = std::move(request)](api::Call& dispatched) {
+    return browse_books(services, dispatched, request);
+  });
 }
 
-void get_book(const RouteContext& context, const ExchangePtr& exchange) {
-  const std::string& book_id = exchange->request().path_param("id");
-  const auto deadline = context.deadline_after(RouteContext::kReadTimeoutMs);
-  const auto listed = context.catalogue.get(book_id, deadline);
-  if (absl::IsNotFound(listed.status())) return respond_error(*exchange, "no_such_book");
-  if (!listed.ok()) return respond_database_error(*exchange, listed.status());
+api::Result book_response(catalogue::Store& store, api::Call& call) {
+  const std::string& book_id = call.path("id");
+  const auto deadline = call.deadline();
+  const auto listed = store.get(book_id, deadline);
+  if (absl::IsNotFound(listed.status())) return api::problem("no_such_book");
+  BOOKSTORE_RETURN_IF_ERROR(listed.status());
   // Like the stock, the other offers are optional: the book is served without them on an error.
-  const auto offers = context.catalogue.other_offers(listed->book, deadline)
-                          .value_or(std::vector<catalogue::Book>());
+  const auto offers =
+      store.other_offers(listed->book, deadline).value_or(std::vector<catalogue::Book>());
   std::vector<std::string> book_ids = {book_id};
   for (const catalogue::Book& offer : offers) book_ids.push_back(offer.id);
-  const auto stock = available_or_none(context, book_ids, deadline);
+  const auto stock = available_or_none(call.pool(), book_ids, deadline);
   const auto available = find_available(stock, book_id);
   json::Object body = book_json(listed->book, available);
   std::string etag =
@@ -51,35 +131,86 @@ void get_book(const RouteContext& context, const ExchangePtr& exchange) {
       items.as_array().push_back(offer_json(offer, find_available(stock, offer.id)));
     etag += "-" + std::to_string(base::hash64(json::write(items)));
   }
-  exchange->respond(conditional_response(exchange->request(), "\"" + etag + "\"",
-                                         http::json_response(200, body)));
+  return api::conditional_response(call.request(), "\"" + etag + "\"",
+                                   http::json_response(200, body));
+}
+
+constexpr api::Route kGetBook{
+    .method = "GET",
+    .path = "/v1/books/{id}",
+    .id = "getBook",
+    .tag = "books",
+    .summary = "Get a book",
+    .description = "Returns a book and the number of copies available.",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kBrowse,
+    .dispatch = api::Dispatch::kCatalogue,
+    .starts_on_http_thread = true,
+    .parameters = {{"id", "BookId"}, {"If-None-Match"}},
+    .responses = {{200, "The book.", "Book", {"ETag", "Cache-Control", "Age"}},
+                  {.status = 304,
+                   .description = "The resource has not changed.",
+                   .headers = {"ETag", "Cache-Control"}}},
+    .problems = {"no_such_book"},
+};
+api::DeferredResult get_book(catalogue::Store& store, api::Call& call) {
+  if (!ids::valid_book_id(call.path("id"))) return api::problem("no_such_book");
+  return call.dispatch(
+      [&store](api::Call& dispatched) { return book_response(store, dispatched); });
+}
+
+constexpr api::Route kGetCover{
+    .method = "GET",
+    .path = "/v1/covers/{name}",
+    .id = "getCover",
+    .tag = "books",
+    .summary = "Get a cover image",
+    .description =
+        "Returns the image that a book's `cover` refers to. The image is immutable and can be "
+        "cached indefinitely.",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kBrowse,
+    .dispatch = api::Dispatch::kCatalogue,
+    .parameters = {{"name", R"({"type": "string", "pattern": "^[0-9a-f]{32}$"})"}},
+    .responses = {{.status = 200,
+                   .description = "The cover image.",
+                   .headers = {"Cache-Control"},
+                   .media = {"image/jpeg", "image/png", "image/webp"}},
+                  {404, "The cover was not found."}},
+    .problems = {"no_such_cover"},
+};
+api::Result get_cover(api::Call& call) {
+  auto cover = covers::Store(call.pool()).read(call.path("name"), call.deadline());
+  if (absl::IsNotFound(cover.status())) return api::problem("no_such_cover");
+  BOOKSTORE_RETURN_IF_ERROR(cover.status());
+  // A changed image gets a new name, so the response is immutable. The bytes are untrusted: the
+  // headers stop browsers from treating them as anything but an image.
+  return http::Response{.status = 200,
+                        .headers = {{"Content-Type", std::move(cover->content_type)},
+                                    {"Cache-Control", "public, max-age=31536000, immutable"},
+                                    {"X-Content-Type-Options", "nosniff"},
+                                    {"Content-Security-Policy", "default-src 'none'; sandbox"}},
+                        .body = std::move(cover->bytes)};
 }
 
 }  // namespace
 
-void add_book_routes(http::Router& router, const RouteContext& context) {
-  router.add("GET", "/v1/books", [&context](const ExchangePtr& exchange) {
-    auto read = catalogue::read_browse_request(exchange->request().query);
-    if (const auto* bad = std::get_if<catalogue::BadParameter>(&read)) {
-      return respond_error(*exchange, "invalid_parameter", "",
-                           {{"query:" + bad->name, "invalid", bad->reason}});
-    }
-    auto& request = std::get<catalogue::BrowseRequest>(read);
-    if (!request.query.empty()) return search_books(context, exchange, std::move(request));
-    if (!request.cursor.empty() && !ids::valid_book_id(request.cursor)) {
-      return respond_invalid_cursor(*exchange);
-    }
-    run_on_catalogue_thread(context, exchange, [&context, exchange, request = std::move(request)] {
-      list_books(context, exchange, request);
-    });
-  });
-  router.add("GET", "/v1/books/{id}", [&context](const ExchangePtr& exchange) {
-    if (!ids::valid_book_id(exchange->request().path_param("id"))) {
-      return respond_error(*exchange, "no_such_book");
-    }
-    run_on_catalogue_thread(context, exchange,
-                            [&context, exchange] { get_book(context, exchange); });
-  });
+int64_t search_cost(const http::Request& request) {
+  // The time to embed a query grows with its length, so each this many bytes cost another token.
+  constexpr size_t kQueryBytesPerToken = 24;
+  const size_t query_bytes = request.query_value("q").value_or("").size();
+  return 1 + static_cast<int64_t>(query_bytes / kQueryBytesPerToken);
 }
 
-}  // namespace bookstore::orchestrator
+void add_routes(api::Routes& routes, const Services& services) {
+  const auto cache = stale_cache(services.search_pool.clock());
+  routes.add(kListBooks, list_books, services).wrap = cache;
+  routes.add(kGetBook, get_book, std::ref(services.store)).wrap = cache;
+  routes.add(kGetCover, get_cover);
+  add_recommendation_routes(routes, services.suggestions);
+  add_edit_routes(routes);
+  add_import_routes(routes);
+  add_exclusion_routes(routes);
+}
+
+}  // namespace bookstore::catalogue_routes

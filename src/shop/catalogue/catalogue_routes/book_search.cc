@@ -1,20 +1,106 @@
-#include "orchestrator/catalogue_api/book_search.h"
+#include "catalogue_routes/book_search.h"
 
 #include <algorithm>
 #include <mutex>
 #include <set>
 #include <unordered_map>
 
+#include "api/request_headers.h"
+#include "base/bytes.h"
+#include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/search/keyword_search.h"
 #include "catalogue/search/rank_fusion.h"
 #include "catalogue/search/trade_numbers.h"
+#include "catalogue_routes/book_json.h"
 #include "contracts/methods.h"
-#include "orchestrator/catalogue_api/book_page.h"
+#include "json/json.h"
+#include "postgres/decode.h"
 #include "telemetry/throttle.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
+
+constexpr postgres::Statement kReadAvailable{
+    "SELECT book_id, greatest(free, 0) FROM inventory.published_stock "
+    "WHERE book_id = ANY($1::text[])"};
+
+// One page of a book listing or of search results.
+struct BookPage {
+  std::vector<catalogue::ListedBook> books;
+  std::string next_cursor;  // Empty on the last page.
+  // Contains "semantic" if semantic search was unavailable or incomplete. Unset for a listing.
+  std::optional<std::vector<std::string>> degraded;
+  std::string corrected_query;                     // Empty if the query was used as given.
+  std::vector<catalogue::ListedBook> near_misses;  // Closest books if there is no match.
+  std::optional<catalogue::FacetCounts> counts;    // Books per filter value; first page only.
+};
+
+template <class Value>
+json::Array pairs(const catalogue::FacetCounts::CountsByValue<Value>& counts) {
+  json::Array array;
+  for (const auto& [value, books] : counts) array.push_back(json::Array{value, books});
+  return array;
+}
+
+// The keys are the names of the filters' query parameters.
+json::Object counts_json(const catalogue::FacetCounts& counts) {
+  return {{"language", pairs(counts.languages)},
+          {"subject", pairs(counts.subjects)},
+          {"binding", pairs(counts.bindings)},
+          {"condition", pairs(counts.conditions)},
+          {"max_price", pairs(counts.prices)},
+          {"in_stock", json::Array{json::Array{"true", counts.in_stock}}}};
+}
+
+// Counts the books per filter value, within the book ids `among` or, if that is nullopt, in the
+// whole catalogue. Returns nullopt after the first page or on a database error; the response then
+// has no counts. Blocks.
+std::optional<catalogue::FacetCounts> counts_or_none(
+    catalogue::FacetCounter& counter, const catalogue::BrowseRequest& request,
+    const std::optional<std::vector<std::string>>& among, base::Deadline deadline) {
+  if (request.page > 1 || !request.cursor.empty()) return std::nullopt;
+  auto counts = among ? counter.count_among(*among, request.filters, deadline)
+                      : counter.count(request.filters, deadline);
+  if (counts.ok()) return *std::move(counts);
+  telemetry::Throttle("filter_count_failed", "", 5'000)
+      .log(telemetry::Level::kWarning, {{"reason", base::describe(counts.status())}});
+  return std::nullopt;
+}
+
+// Returns the page with its ETag and a Link header for the next page. Blocks on the database.
+http::Response page_response(const api::Call& call, const catalogue::BrowseRequest& request,
+                             const BookPage& page, base::Deadline deadline) {
+  std::vector<std::string> book_ids;
+  for (const auto* books : {&page.books, &page.near_misses})
+    for (const auto& listed : *books) book_ids.push_back(listed.book.id);
+  const auto available = available_or_none(call.pool(), book_ids, deadline);
+  const auto to_json = [&](const catalogue::ListedBook& listed) {
+    return book_json(listed.book, find_available(available, listed.book.id));
+  };
+  json::Array items, near_misses;
+  for (const auto& listed : page.books) items.push_back(to_json(listed));
+  for (const auto& listed : page.near_misses)
+    near_misses.push_back(json::Object{{"reason", "near in meaning"}, {"book", to_json(listed)}});
+  json::Object body = api::page(std::move(items), page.next_cursor);
+  if (page.counts) {
+    body["total"] = page.counts->total;
+    body["counts"] = counts_json(*page.counts);
+  }
+  if (page.degraded) body["degraded"] = json::encode(*page.degraded);
+  if (!page.corrected_query.empty()) body["did_you_mean"] = page.corrected_query;
+  if (!near_misses.empty()) body["suggestions"] = std::move(near_misses);
+  http::Response response = http::json_response(200, body);
+  if (!page.next_cursor.empty()) {
+    response.headers.set(
+        "Link", "</v1/books?" + catalogue::browse_parameters(request, http::percent_encode) +
+                    "&cursor=" + http::percent_encode(page.next_cursor) + ">; rel=\"next\"");
+  }
+  base::ByteWriter hash;
+  hash.u64(base::hash64(response.body));
+  return api::conditional_response(call.request(), "\"" + base::to_hex(hash.bytes()) + "\"",
+                                   std::move(response));
+}
 
 using KeywordResult = absl::StatusOr<catalogue::KeywordSearch::Result>;
 using SemanticResult = absl::StatusOr<contracts::suggestions::SearchReply>;
@@ -58,13 +144,13 @@ catalogue::SearchLists lists_of(SearchResults results) {
 // without them, which is needed to count the matches for the other filter values.
 class BookSearch : public std::enable_shared_from_this<BookSearch> {
  public:
-  BookSearch(const RouteContext& context, std::shared_ptr<http::Exchange> exchange,
-             catalogue::BrowseRequest request, catalogue::SearchPosition position)
-      : context_(context),
-        exchange_(std::move(exchange)),
+  BookSearch(const Services& services, api::Call& call, catalogue::BrowseRequest request,
+             catalogue::SearchPosition position)
+      : services_(services),
+        call_(call.shared_from_this()),
         request_(std::move(request)),
         position_(position),
-        deadline_(context.deadline_after(RouteContext::kReadTimeoutMs)),
+        deadline_(call.deadline()),
         semantic_wanted_(request_.mode != catalogue::SearchMode::kKeyword &&
                          !catalogue::read_trade_numbers(request_.query).certain),
         semantic_requested_(semantic_wanted_ && position_.semantic),
@@ -75,16 +161,17 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     if (semantic_requested_ && unfiltered_requested_)
       start_semantic_search({}, &BookSearch::unfiltered_);
     if (semantic_requested_) start_semantic_search(request_.filters, &BookSearch::filtered_);
-    run_on_catalogue_thread(context_, exchange_, [self = shared_from_this()] {
+    call_->dispatch([self = shared_from_this()](api::Call& call) {
       const auto search = [&](const catalogue::Filters& filters) {
-        return catalogue::KeywordSearch(self->context_.search_pool)
+        return catalogue::KeywordSearch(self->services_.search_pool)
             .search(self->request_.query, filters, self->deadline_);
       };
       if (self->unfiltered_requested_)
         self->store_result(&BookSearch::unfiltered_, search({}), std::nullopt);
       KeywordResult keyword = search(self->request_.filters);
       if (self->store_result(&BookSearch::filtered_, std::move(keyword), std::nullopt))
-        self->respond();
+        call.reply(self->response());
+      return api::Deferred();
     });
   }
 
@@ -104,14 +191,14 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     if (filters.condition) request.set_condition(std::string(name_of(*filters.condition)));
     if (filters.availability) request.set_availability(std::string(name_of(*filters.availability)));
     request.set_in_stock(filters.in_stock);
-    context_.suggestions.call(
+    services_.suggestions.call(
         contracts::suggestions::kSearch, request,
-        {.deadline = context_.deadline_after(kSemanticTimeoutMs),
-         .traceparent = exchange_->request().traceparent,
+        {.deadline = call_->deadline_after(kSemanticTimeoutMs),
+         .traceparent = call_->request().traceparent,
          .idempotent = true},
         [self = shared_from_this(), destination](SemanticResult semantic) {
           if (!self->store_result(destination, std::nullopt, std::move(semantic))) return;
-          run_on_catalogue_thread(self->context_, self->exchange_, [self] { self->respond(); });
+          self->call_->dispatch([self](api::Call&) { return self->response(); });
         });
   }
 
@@ -128,11 +215,10 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return complete(filtered_) && (!unfiltered_requested_ || complete(unfiltered_));
   }
 
-  // Ranks the results and responds. Runs on a database thread after all results have arrived, so it
+  // Ranks the results. Runs on a database thread after all results have arrived, so it
   // needs no lock.
-  void respond() {
-    if (!filtered_.keyword->ok())
-      return respond_database_error(*exchange_, filtered_.keyword->status());
+  api::Result response() {
+    BOOKSTORE_RETURN_IF_ERROR(filtered_.keyword->status());
     if (filtered_.semantic && !filtered_.semantic->ok()) {
       telemetry::Throttle("semantic_search_failed", "", 5'000)
           .log(telemetry::Level::kWarning, {{"reason", filtered_.semantic->status().ToString()}});
@@ -152,16 +238,18 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
       std::erase_if(ranked, [&](const std::string& id) { return !keyword_matches.contains(id); });
     if (degraded) page.degraded->push_back("semantic");
     count(ranked, page);
-    if (!read_page(ranked, ranked.empty() ? near_miss_ids : std::vector<std::string>(), page))
-      return;
-    respond_with_page(context_, exchange_, request_, page, deadline_);
+    BOOKSTORE_RETURN_IF_ERROR(read_page(ranked, page));
+    if (ranked.empty()) {
+      BOOKSTORE_ASSIGN_OR_RETURN(page.near_misses, read_books(near_miss_ids));
+    }
+    return page_response(*call_, request_, page, deadline_);
   }
 
   // Counts the filter values among the results of the unfiltered search.
   void count(const std::vector<std::string>& ranked, BookPage& page) {
     if (unfiltered_requested_ && !unfiltered_.keyword->ok()) return;
     page.counts = counts_or_none(
-        context_, request_,
+        services_.facet_counter, request_,
         unfiltered_requested_
             ? catalogue::rank_results(request_.mode, lists_of(std::move(unfiltered_)))
             : ranked,
@@ -169,25 +257,19 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     if (page.counts) page.counts->total = static_cast<int64_t>(ranked.size());
   }
 
-  // Loads the books of the requested page. On a database error, responds and returns false.
-  bool read_page(const std::vector<std::string>& ranked,
-                 const std::vector<std::string>& near_miss_ids, BookPage& page) {
+  // Loads the books of the requested page.
+  absl::Status read_page(const std::vector<std::string>& ranked, BookPage& page) {
     const size_t first = std::min(position_.offset, ranked.size());
     const size_t last = std::min(first + request_.limit, ranked.size());
     const bool all = request_.sort != catalogue::Sort::kDefault;  // Sorting needs all books.
-    std::vector<std::string> ids = all ? ranked : slice(ranked, first, last);
-    auto books = read_books(ids);
-    auto near_books = read_books(near_miss_ids);
-    if (!books || !near_books) return false;
+    BOOKSTORE_ASSIGN_OR_RETURN(page.books, read_books(all ? ranked : slice(ranked, first, last)));
     if (all) {
-      catalogue::sort_books(*books, request_.sort);
-      *books = slice(*books, first, last);
+      catalogue::sort_books(page.books, request_.sort);
+      page.books = slice(page.books, first, last);
     }
-    page.books = std::move(*books);
-    page.near_misses = std::move(*near_books);
     if (last < ranked.size())
       page.next_cursor = catalogue::write_cursor({last, position_.semantic}, request_);
-    return true;
+    return absl::OkStatus();
   }
 
   template <class T>
@@ -198,13 +280,11 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return {at(first), at(last)};
   }
 
-  std::optional<std::vector<catalogue::ListedBook>> read_books(
+  absl::StatusOr<std::vector<catalogue::ListedBook>> read_books(
       const std::vector<std::string>& ids) {
     if (ids.empty()) return std::vector<catalogue::ListedBook>();
-    auto books = context_.catalogue.get_all(ids, deadline_);
-    if (books.ok()) return in_order_of(ids, std::move(*books));
-    respond_database_error(*exchange_, books.status());
-    return std::nullopt;
+    BOOKSTORE_ASSIGN_OR_RETURN(auto books, services_.store.get_all(ids, deadline_));
+    return in_order_of(ids, std::move(books));
   }
 
   // Returns `books` in the order of `ids`, skipping books that have been deleted.
@@ -220,8 +300,8 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return ordered;
   }
 
-  const RouteContext& context_;
-  const std::shared_ptr<http::Exchange> exchange_;
+  const Services services_;
+  const api::CallPtr call_;
   const catalogue::BrowseRequest request_;
   catalogue::SearchPosition position_;
   const base::Deadline deadline_;
@@ -234,15 +314,43 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
 
 }  // namespace
 
-void search_books(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
-                  catalogue::BrowseRequest request) {
+std::map<std::string, int64_t> available_or_none(postgres::Pool& pool,
+                                                 const std::vector<std::string>& book_ids,
+                                                 base::Deadline deadline) {
+  auto available = postgres::by_key<int64_t>(pool.query(kReadAvailable, {book_ids}, deadline));
+  return available.ok() ? std::move(*available) : std::map<std::string, int64_t>{};
+}
+
+std::optional<int64_t> find_available(const std::map<std::string, int64_t>& available,
+                                      const std::string& book_id) {
+  const auto found = available.find(book_id);
+  return found == available.end() ? std::nullopt : std::optional(found->second);
+}
+
+api::Result browse_books(const Services& services, api::Call& call,
+                         const catalogue::BrowseRequest& request) {
+  const auto deadline = call.deadline();
+  auto page = services.store.list(request, deadline);
+  if (absl::IsInvalidArgument(page.status())) return api::invalid_cursor();
+  BOOKSTORE_RETURN_IF_ERROR(page.status());
+  return page_response(
+      call, request,
+      {.books = std::move(page->books),
+       .next_cursor = std::move(page->next_cursor),
+       .counts = counts_or_none(services.facet_counter, request, std::nullopt, deadline)},
+      deadline);
+}
+
+api::DeferredResult search_books(const Services& services, api::Call& call,
+                                 catalogue::BrowseRequest request) {
   catalogue::SearchPosition position{.offset = (request.page - 1) * request.limit};
   if (!request.cursor.empty()) {
     const auto read = catalogue::read_cursor(request.cursor, request);
-    if (!read) return respond_invalid_cursor(*exchange);
+    if (!read) return api::invalid_cursor();
     position = *read;
   }
-  std::make_shared<BookSearch>(context, exchange, std::move(request), position)->start();
+  std::make_shared<BookSearch>(services, call, std::move(request), position)->start();
+  return api::Deferred();
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

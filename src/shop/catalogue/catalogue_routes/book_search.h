@@ -1,12 +1,31 @@
 #pragma once
 
-#include <memory>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
 
+#include "api/call.h"
 #include "catalogue/search/browse_request.h"
-#include "http/router.h"
-#include "orchestrator/route_context.h"
+#include "catalogue_routes/routes.h"
 
-namespace bookstore::orchestrator {
+// The two modes of GET /v1/books, listing and search. All functions are thread-safe.
+namespace bookstore::catalogue_routes {
+
+// Returns the copies that can be sold now (never negative) by book id, from the inventory service's
+// SQL view. Books unknown to inventory are absent. Stock levels are optional in responses, so a
+// database error yields an empty map. Blocks.
+std::map<std::string, int64_t> available_or_none(postgres::Pool& pool,
+                                                 const std::vector<std::string>& book_ids,
+                                                 base::Deadline deadline);
+// Returns the entry for `book_id`, or nullopt if there is none.
+std::optional<int64_t> find_available(const std::map<std::string, int64_t>& available,
+                                      const std::string& book_id);
+
+// Returns one page of the books that match the filters of a request without a query. Blocks.
+api::Result browse_books(const Services& services, api::Call& call,
+                         const catalogue::BrowseRequest& request);
 
 // Handles a search (GET /v1/books?q=…). Runs a keyword search in the database and a semantic search
 // in the suggestions service concurrently, then merges both into one ranking. If nothing matches,
@@ -15,8 +34,8 @@ namespace bookstore::orchestrator {
 // If the service is unavailable or some books have no embedding yet, the response relies on the
 // keyword results and lists "semantic" in `degraded`. Each page repeats the search.
 //
-// Responds asynchronously. Thread-safe. `context` must outlive the exchange.
-void search_books(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
-                  catalogue::BrowseRequest request);
+// Does not block. Fails at once only if the cursor is invalid.
+api::DeferredResult search_books(const Services& services, api::Call& call,
+                                 catalogue::BrowseRequest request);
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

@@ -1,20 +1,15 @@
-#include "orchestrator/admin_api/books/edit_routes.h"
-
+#include "api/request_headers.h"
 #include "base/status.h"
 #include "catalogue/import/import.h"
+#include "catalogue_routes/book_record.h"
+#include "catalogue_routes/routes.h"
 #include "ids/ids.h"
 #include "json/json.h"
-#include "orchestrator/admin_api/action_request.h"
-#include "orchestrator/admin_api/books/book_record.h"
-#include "orchestrator/auth/audited_exchange.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
 #include "telemetry/log.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
-constexpr base::DurationMs kBookEditTimeoutMs = 5'000;  // An import may hold the same locks.
 constexpr base::DurationMs kVocabularyTimeoutMs = 20'000;
 
 http::Response book_record_response(int status, const catalogue::EditableBook& book) {
@@ -23,36 +18,36 @@ http::Response book_record_response(int status, const catalogue::EditableBook& b
   return response;
 }
 
-// Returns the book in the request's body, or responds with an error and returns nullopt.
-std::optional<catalogue::BookRow> read_book_body(http::Exchange& exchange,
-                                                 const std::string& path_id) {
-  const auto document = read_json_body(exchange);
-  if (!document) return std::nullopt;
-  std::vector<http::ProblemError> errors;
-  catalogue::BookRow row = read_book_record(*document, path_id, errors);
-  if (errors.empty()) return row;
-  respond_error(exchange, "validation_failed", "", std::move(errors));
-  return std::nullopt;
+absl::StatusOr<std::string> edited_book_id(const api::Call& call) {
+  if (!ids::valid_book_id(call.path("id"))) return api::problem("no_such_book");
+  return call.path("id");
 }
 
-void respond_to_edit(const RouteContext& context, http::Exchange& exchange,
-                     const absl::StatusOr<catalogue::EditResult>& result) {
+absl::StatusOr<catalogue::BookRow> read_book_body(api::Call& call, const std::string& path_id) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document, call.json_body());
+  std::vector<http::ProblemError> errors;
+  catalogue::BookRow row = read_book_record(document, path_id, errors);
+  if (!errors.empty()) return api::problem("validation_failed", "", errors);
+  return row;
+}
+
+api::Result finish_edit(api::Call& call, const absl::StatusOr<catalogue::EditResult>& result) {
   using Outcome = catalogue::EditResult::Outcome;
-  if (!result.ok()) return respond_database_error(exchange, result.status());
+  BOOKSTORE_RETURN_IF_ERROR(result.status());
   const std::string& book_id = result->stored.listed.book.id;
-  if (result->outcome == Outcome::kNoSuchBook) return respond_error(exchange, "no_such_book");
+  if (result->outcome == Outcome::kNoSuchBook) return api::problem("no_such_book");
   if (result->outcome == Outcome::kRevisionMismatch)
-    return respond_error(exchange, "revision_mismatch",
-                         "The book has changed since it was read. Nothing was saved.");
+    return api::problem("revision_mismatch",
+                        "The book has changed since it was read. Nothing was saved.");
   if (result->outcome == Outcome::kExists)
-    return respond_error(exchange, "action_refused",
-                         "The book " + book_id + " already exists. Edit it, or use another id.");
-  const bool added = exchange.request().method == "POST";
-  if (added) extend_audit_target(exchange, book_id);
+    return api::problem("action_refused",
+                        "The book " + book_id + " already exists. Edit it, or use another id.");
+  const bool added = call.request().method == "POST";
+  if (added) call.extend_audit_target(book_id);
   // The book is saved even if this fails. The next import or edit repeats it.
   const absl::Status refreshed =
-      result->text_changed ? catalogue::Store(context.pool)
-                                 .refresh_vocabulary(context.deadline_after(kVocabularyTimeoutMs))
+      result->text_changed ? catalogue::Store(call.pool())
+                                 .refresh_vocabulary(call.deadline_after(kVocabularyTimeoutMs))
                            : absl::OkStatus();
   telemetry::log(refreshed.ok() ? telemetry::Level::kInfo : telemetry::Level::kWarning,
                  "operator_action",
@@ -61,61 +56,112 @@ void respond_to_edit(const RouteContext& context, http::Exchange& exchange,
                   {"vocabulary", refreshed.ok() ? "current" : base::describe(refreshed)}});
   http::Response response = book_record_response(added ? 201 : 200, result->stored);
   if (added) response.headers.set("Location", "/admin/v1/books/" + book_id);
-  exchange.respond(std::move(response));
+  return response;
 }
 
-void show_book_record(const RouteContext& context, http::Exchange& exchange,
-                      const std::string& book_id) {
-  const auto book = catalogue::read_editable_book(
-      book_id, context.pool, context.deadline_after(RouteContext::kAdminTimeoutMs));
-  if (!book.ok()) return respond_database_error(exchange, book.status());
-  if (!*book) return respond_error(exchange, "no_such_book");
-  exchange.respond(book_record_response(200, **book));
+constexpr api::Route kAddBook{
+    .method = "POST",
+    .path = "/admin/v1/books",
+    .id = "addBook",
+    .summary = "Add a book",
+    .description =
+        "Adds a book or a used copy. Without `id`, a new book with an ISBN gets the ISBN as its "
+        "id, and any other book a generated id.",
+    .scope = operators::kCatalogue,
+    .audit = "book.add",
+    .body = {"BookRecord"},
+    .responses = {{201, "The stored book.", "BookRecord", {"ETag", "Location"}},
+                  {409,
+                   "The id is taken, or `id` is omitted and the ISBN already has a new offer."},
+                  {422, "The book is invalid, and nothing was saved. `errors` lists the fields."}},
+    .problems = {"action_refused"},
+};
+api::Result post_book(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto row, read_book_body(call, ""));
+  return finish_edit(call, catalogue::add_book(row, call.pool(), call.deadline()));
 }
 
-void put_book_record(const RouteContext& context, http::Exchange& exchange,
-                     const std::string& book_id) {
-  const auto row = read_book_body(exchange, book_id);
-  if (!row) return;
-  respond_to_edit(context, exchange,
-                  catalogue::replace_book(*row, required_revision(exchange.request()), context.pool,
-                                          context.deadline_after(kBookEditTimeoutMs)));
+constexpr api::Route kGetBookRecord{
+    .method = "GET",
+    .path = "/admin/v1/books/{id}",
+    .id = "getBookRecord",
+    .summary = "Get a book for editing",
+    .description = "Returns the editable fields of a book. The result is a valid body for `PUT`.",
+    .scope = operators::kRead,
+    .audit = "book.read",
+    .parameters = {{"id", "BookId"}},
+    .responses = {{200, "The book.", "BookRecord", {"ETag"}}, {404, "There is no such book."}},
+    .problems = {"no_such_book"},
+};
+api::Result get_book_record(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto book_id, edited_book_id(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto book,
+                             catalogue::read_editable_book(book_id, call.pool(), call.deadline()));
+  if (!book) return api::problem("no_such_book");
+  return book_record_response(200, *book);
 }
 
-void delete_book(const RouteContext& context, http::Exchange& exchange,
-                 const std::string& book_id) {
-  const auto removed =
-      catalogue::remove_book(book_id, context.pool, context.deadline_after(kBookEditTimeoutMs));
-  if (!removed.ok()) return respond_database_error(exchange, removed.status());
-  if (!*removed) return respond_error(exchange, "no_such_book");
+constexpr api::Route kReplaceBook{
+    .method = "PUT",
+    .path = "/admin/v1/books/{id}",
+    .id = "replaceBook",
+    .summary = "Replace a book",
+    .description =
+        "Replaces every field of a book, and clears those that are omitted. The stock changes only "
+        "if `stock` is given.",
+    .scope = operators::kCatalogue,
+    .audit = "book.replace",
+    .parameters = {{"id", "BookId"},
+                   {"If-Match", "string",
+                    "The `ETag` of the revision that was edited. The request fails with 412 if the "
+                    "book has changed since. Sales do not change the revision."}},
+    // A record from GET can exceed the default limit.
+    .body = {.schema = "BookRecord", .bytes_max = 1 << 20},
+    .responses = {{200, "The stored book.", "BookRecord", {"ETag"}},
+                  {404, "There is no such book."},
+                  {412, "`If-Match` does not match the current revision."},
+                  {413, "The request body exceeds 1 MiB, or 64 KiB without an admin token."},
+                  {422, "The book is invalid, and nothing was saved. `errors` lists the fields."}},
+    .problems = {"no_such_book", "revision_mismatch"},
+};
+api::Result put_book(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto book_id, edited_book_id(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto row, read_book_body(call, book_id));
+  const auto revision = api::required_revision(call.request());
+  return finish_edit(call, catalogue::replace_book(row, revision, call.pool(), call.deadline()));
+}
+
+constexpr api::Route kDeleteBook{
+    .method = "DELETE",
+    .path = "/admin/v1/books/{id}",
+    .id = "deleteBook",
+    .summary = "Remove a book from sale",
+    .description =
+        "Removes a book from the shop, so that it can no longer be viewed or ordered. Existing "
+        "orders are not affected. Importing the book again restores it.",
+    .scope = operators::kCatalogue,
+    .audit = "book.delete",
+    .parameters = {{"id", "BookId"}},
+    .responses = {{204, "The book was removed from sale."}},
+    .problems = {"no_such_book"},
+};
+absl::Status delete_book(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto book_id, edited_book_id(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool removed,
+                             catalogue::remove_book(book_id, call.pool(), call.deadline()));
+  if (!removed) return api::problem("no_such_book");
   telemetry::log(telemetry::Level::kInfo, "operator_action",
                  {{"action", "delete_book"}, {"book_id", book_id}});
-  exchange.respond({.status = 204});
+  return absl::OkStatus();
 }
 
 }  // namespace
 
-void add_book_edit_routes(AdminRouter& router, const RouteContext& context) {
-  router.add_blocking(
-      "POST", "/admin/v1/books", [&context](const std::shared_ptr<http::Exchange>& exchange) {
-        const auto row = read_book_body(*exchange, "");
-        if (!row) return;
-        respond_to_edit(
-            context, *exchange,
-            catalogue::add_book(*row, context.pool, context.deadline_after(kBookEditTimeoutMs)));
-      });
-  const auto add = [&](const char* method, auto handler) {
-    router.add_blocking(method, "/admin/v1/books/{id}",
-                        [&context, handler](const std::shared_ptr<http::Exchange>& exchange) {
-                          const std::string book_id = exchange->request().path_param("id");
-                          if (!ids::valid_book_id(book_id))
-                            return respond_error(*exchange, "no_such_book");
-                          handler(context, *exchange, book_id);
-                        });
-  };
-  add("GET", show_book_record);
-  add("PUT", put_book_record);
-  add("DELETE", delete_book);
+void add_edit_routes(api::Routes& routes) {
+  routes.add(kAddBook, post_book);
+  routes.add(kGetBookRecord, get_book_record);
+  routes.add(kReplaceBook, put_book);
+  routes.add(kDeleteBook, delete_book);
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

@@ -1,41 +1,36 @@
-#include "orchestrator/admin_api/import_route.h"
-
 #include <atomic>
+#include <functional>
 #include <sstream>
 #include <utility>
 
+#include "api/request_headers.h"
 #include "base/status.h"
 #include "catalogue/files/export.h"
 #include "catalogue/files/import_file.h"
 #include "catalogue/price.h"
+#include "catalogue_routes/routes.h"
 #include "json/json.h"
-#include "orchestrator/admin_api/fraud/fraud_routes.h"
-#include "orchestrator/auth/admin_auth.h"
-#include "orchestrator/middleware/database_dispatch.h"
-#include "orchestrator/middleware/problems.h"
-#include "orchestrator/middleware/request_headers.h"
 #include "telemetry/log.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
-using ExchangePtr = std::shared_ptr<http::Exchange>;
-
-constexpr char kPath[] = "/admin/v1/catalogue/import";
 constexpr size_t kListedMax = 200;  // Maximum entries per list. The counts are not capped.
 // The response is held in memory.
 constexpr size_t kCatalogueExportBytesMax = 32 << 20;
 constexpr base::DurationMs kCatalogueExportTimeoutMs = 25'000;
 
+using ImportFlag = std::shared_ptr<std::atomic<bool>>;
+
 // Allows one import or export at a time. Several would block on each other's rows and occupy the
 // database threads that shoppers need.
 class ImportLock {
  public:
-  static std::shared_ptr<ImportLock> try_acquire(const std::shared_ptr<std::atomic<bool>>& taken) {
+  static std::shared_ptr<ImportLock> try_acquire(const ImportFlag& taken) {
     if (taken->exchange(true)) return nullptr;
     return std::make_shared<ImportLock>(taken);
   }
-  explicit ImportLock(std::shared_ptr<std::atomic<bool>> taken) : taken_(std::move(taken)) {}
+  explicit ImportLock(ImportFlag taken) : taken_(std::move(taken)) {}
   ~ImportLock() { release(); }
   void release() {
     if (std::exchange(held_, false)) *taken_ = false;
@@ -44,9 +39,23 @@ class ImportLock {
   ImportLock& operator=(const ImportLock&) = delete;
 
  private:
-  const std::shared_ptr<std::atomic<bool>> taken_;
+  const ImportFlag taken_;
   bool held_ = true;
 };
+
+// Runs `task` on a database thread with the lock, or fails with `overloaded` if the lock is taken.
+api::DeferredResult dispatch_with_lock(const ImportFlag& taken, api::Call& call,
+                                       std::function<api::Result(api::Call&)> task) {
+  auto lock = ImportLock::try_acquire(taken);
+  if (lock == nullptr)
+    return api::problem("overloaded", "Another import or export is in progress. Retry later.");
+  return call.dispatch([task = std::move(task), lock = std::move(lock)](api::Call& dispatched) {
+    api::Result result = task(dispatched);
+    // Release first: the client may start the next import as soon as it has the response.
+    lock->release();
+    return result;
+  });
+}
 
 struct ImportRequest {
   catalogue::ImportOptions options;
@@ -63,7 +72,7 @@ std::optional<std::string> read_import_parameter(const std::string& name, const 
     return value == "true" || value == "false" ? "" : "Must be true or false.";
   }
   if (name == "counted_at_ms") {
-    options.counted_at_ms = parse_number(value, 1, source.now_ms);
+    options.counted_at_ms = api::parse_number(value, 1, source.now_ms);
     return options.counted_at_ms ? "" : "Must be a past time in Unix milliseconds.";
   }
   if (name == "currency") {
@@ -80,12 +89,10 @@ std::optional<std::string> read_import_parameter(const std::string& name, const 
   return mapping ? "" : "Must have the form COLUMN=FIELD.";
 }
 
-// Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
-std::optional<ImportRequest> parse_import_request(const RouteContext& context,
-                                                  http::Exchange& exchange) {
-  ImportRequest request{.source = {.now_ms = context.clock.wall_ms()}};
+absl::StatusOr<ImportRequest> parse_import_request(const api::Call& call) {
+  ImportRequest request{.source = {.now_ms = call.clock().wall_ms()}};
   std::vector<http::ProblemError> errors;
-  for (const auto& [name, value] : exchange.request().query) {
+  for (const auto& [name, value] : call.request().query) {
     const auto error = read_import_parameter(name, value, request);
     if (!error) {
       errors.push_back(
@@ -96,22 +103,18 @@ std::optional<ImportRequest> parse_import_request(const RouteContext& context,
     }
   }
   if (errors.empty()) return request;
-  respond_error(exchange, "invalid_parameter", "", std::move(errors));
-  return std::nullopt;
+  return api::problem("invalid_parameter", "", errors);
 }
 
-void import(const RouteContext& context, const ExchangePtr& exchange, const ImportRequest& request,
-            ImportLock& import_lock) {
-  std::istringstream body(exchange->take_body());
+api::Result run_import(const ImportRequest& request, api::Call& call) {
+  std::istringstream body(call.take_body());
   const auto report =
-      catalogue::import_file(body, 0, request.source, context.pool, context.clock, request.options);
-  // Release first: the client may start the next import as soon as it has the response.
-  import_lock.release();
+      catalogue::import_file(body, 0, request.source, call.pool(), call.clock(), request.options);
   if (absl::IsInvalidArgument(report.status())) {
-    return respond_error(*exchange, "validation_failed",
-                         catalogue::displayable(base::str(report.status().message())));
+    return api::problem("validation_failed",
+                        catalogue::displayable(base::str(report.status().message())));
   }
-  if (!report.ok()) return respond_database_error(*exchange, report.status());
+  BOOKSTORE_RETURN_IF_ERROR(report.status());
   const bool dry_run = request.options.dry_run;
   if (!dry_run) {
     const int64_t written = report->inserted + report->changed + report->withdrawn +
@@ -124,77 +127,103 @@ void import(const RouteContext& context, const ExchangePtr& exchange, const Impo
                     {"rejected", std::to_string(report->bad_lines.count)}});
     // An error status, so that neither a script nor the audit log records a success.
     if (!report->read_error.empty()) {
-      return respond_error(*exchange, "validation_failed",
-                           catalogue::displayable(report->read_error) +
-                               (written > 0 ? ". The books before that point were imported." : ""));
+      return api::problem("validation_failed",
+                          catalogue::displayable(report->read_error) +
+                              (written > 0 ? ". The books before that point were imported." : ""));
     }
   }
-  exchange->respond(
-      http::json_response(200, catalogue::import_report_json(*report, dry_run, kListedMax)));
+  return http::json_response(200, catalogue::import_report_json(*report, dry_run, kListedMax));
 }
 
-void export_books(const RouteContext& context, http::Exchange& exchange, ImportLock& import_lock) {
+constexpr api::Route kImportBooks{
+    .method = "POST",
+    .path = "/admin/v1/catalogue/import",
+    .id = "importBooks",
+    .summary = "Import books and stock from a file",
+    .description =
+        "Imports a table or an ONIX message of up to 4 MiB, like `./bookstore import`. The format "
+        "is recognised from the content, not from `Content-Type`. Invalid records are skipped and "
+        "reported. Each list in the report is limited to 200 entries.",
+    .scope = operators::kCatalogue,
+    .audit = "catalogue.import",
+    .starts_on_http_thread = true,
+    .parameters =
+        {{"recount", R"({"type": "boolean", "default": false})",
+          "Treats every stock quantity as a new count, even if it equals that of the previous "
+          "import or predates a later count."},
+         {"dry_run", R"({"type": "boolean", "default": false})",
+          "Reports the changes without applying them."},
+         {"counted_at_ms", R"({"type": "integer", "minimum": 1})",
+          "The time of the stock count, in Unix milliseconds. Copies sold since then are "
+          "subtracted. Defaults to the current time."},
+         {"currency", "string",
+          "The ISO 4217 currency of prices that do not specify one, and the choice among prices in "
+          "several currencies."},
+         {"country", R"({"type": "string", "pattern": "^[A-Za-z]{2}$"})",
+          "The shop's ISO 3166-1 alpha-2 country, for ONIX prices that differ by territory."},
+         {"map", R"({"type": "array", "items": {"type": "string", "pattern": "^.+=[^=]+$"}})",
+          "`COLUMN=FIELD` reads a column of a table as one of the report's `fields`, or as "
+          "`ignore`."}},
+    .body = {.media = {"text/csv", "application/octet-stream"}, .bytes_max = kImportBytesMax},
+    .responses = {{200, "The changes that were applied or, in a dry run, would be applied.",
+                   "ImportReport"},
+                  {413, "The request body exceeds 4 MiB, or 64 KiB without an admin token."},
+                  {422,
+                   "The file cannot be read, or not to its end. `detail` gives the reason and "
+                   "states whether earlier records were imported."}},
+    .problems = {"invalid_parameter", "validation_failed"},
+};
+api::DeferredResult post_import(const ImportFlag& taken, api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(ImportRequest request, parse_import_request(call));
+  return dispatch_with_lock(taken, call, std::bind_front(run_import, std::move(request)));
+}
+
+api::Result run_export(api::Call& call) {
   std::string file;
   const auto books = catalogue::export_catalogue(
-      context.pool, base::Deadline::after(context.clock, kCatalogueExportTimeoutMs),
-      [&file](std::string_view text) {
+      call.pool(), call.deadline_after(kCatalogueExportTimeoutMs), [&file](std::string_view text) {
         file += text;
         return file.size() > kCatalogueExportBytesMax ? absl::OutOfRangeError("")
                                                       : absl::OkStatus();
       });
-  import_lock.release();
   if (absl::IsOutOfRange(books.status())) {
-    return respond_error(exchange, "action_refused",
-                         "The export is larger than 32 MiB. Use the command 'bookstore export'.");
+    return api::problem("action_refused",
+                        "The export is larger than 32 MiB. Use the command 'bookstore export'.");
   }
-  if (!books.ok()) return respond_database_error(exchange, books.status());
+  BOOKSTORE_RETURN_IF_ERROR(books.status());
   http::Response response = http::text_response(200, std::move(file), "text/csv; charset=utf-8");
   response.headers.set("Content-Disposition", "attachment; filename=\"catalogue.csv\"");
-  exchange.respond(std::move(response));
+  return response;
 }
 
-// Runs `task` on a database thread with the lock, or responds with 503 if the lock is taken.
-void run_with_import_lock(const RouteContext& context, const ExchangePtr& exchange,
-                          const std::shared_ptr<std::atomic<bool>>& taken,
-                          std::function<void(ImportLock&)> task) {
-  auto import_lock = ImportLock::try_acquire(taken);
-  if (import_lock == nullptr) {
-    return respond_error(*exchange, "overloaded",
-                         "Another import or export is in progress. Retry later.");
-  }
-  run_on_database_thread(
-      context, exchange,
-      [task = std::move(task), import_lock = std::move(import_lock)] { task(*import_lock); });
+constexpr api::Route kExportBooks{
+    .method = "GET",
+    .path = "/admin/v1/catalogue/export",
+    .id = "exportBooks",
+    .summary = "Export books and stock as CSV",
+    .description =
+        "Returns the file that `./bookstore export` writes, up to 32 MiB. Importing it later does "
+        "not restore sold copies.",
+    .scope = operators::kRead,
+    .audit = "catalogue.export",
+    .starts_on_http_thread = true,
+    .responses = {{.status = 200,
+                   .description =
+                       "Every field of every book, with its cover URL and the copies for sale.",
+                   .media = {"text/csv"}},
+                  {409, "The export is larger than 32 MiB."}},
+    .problems = {"action_refused"},
+};
+api::DeferredResult get_export(const ImportFlag& taken, api::Call& call) {
+  return dispatch_with_lock(taken, call, run_export);
 }
 
 }  // namespace
 
-void add_import_route(AdminRouter& router, const RouteContext& context) {
+void add_import_routes(api::Routes& routes) {
   const auto taken = std::make_shared<std::atomic<bool>>(false);
-  router.add("POST", kPath, [&context, taken](const ExchangePtr& exchange) {
-    const auto request = parse_import_request(context, *exchange);
-    if (!request) return;
-    run_with_import_lock(context, exchange, taken, [&context, exchange, request](ImportLock& lock) {
-      import(context, exchange, *request, lock);
-    });
-  });
-  router.add("GET", "/admin/v1/catalogue/export",
-             [&context, taken](const ExchangePtr& exchange) {
-               run_with_import_lock(context, exchange, taken,
-                                    [&context, exchange](ImportLock& lock) {
-                                      export_books(context, *exchange, lock);
-                                    });
-             },
-             {"text/csv"});
+  routes.add(kImportBooks, post_import, taken);
+  routes.add(kExportBooks, get_export, taken);
 }
 
-http::BodyLimitOverride import_body_rule(const RouteContext& context) {
-  return [&context](const http::Request& request) -> size_t {
-    const bool permitted =
-        (request.path == kPath && has_scope(context, request, operators::kCatalogue)) ||
-        (request.path == kLabelImportPath && has_scope(context, request, operators::kOrders));
-    return permitted ? kImportBytesMax : 0;
-  };
-}
-
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

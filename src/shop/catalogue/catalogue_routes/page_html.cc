@@ -1,5 +1,8 @@
-#include "orchestrator/storefront/page_html.h"
+#include "catalogue_routes/page_html.h"
 
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
@@ -7,12 +10,12 @@
 #include "base/text/clean_text.h"
 #include "base/text/grapheme.h"
 #include "catalogue/book_names.h"
+#include "catalogue_routes/book_json.h"
+#include "http/accept.h"
 #include "json/json.h"
 #include "markup/html_text.h"
-#include "orchestrator/catalogue_api/book_json.h"
-#include "orchestrator/storefront/structured_data.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
 // Search results and link previews show no more than this.
@@ -130,7 +133,118 @@ std::string head_elements(const PageSettings& settings, const HtmlPage& page) {
   return html + page.head_html;
 }
 
+std::string schema_term(const std::string& name) {
+  return "https://schema.org/" + name;
+}
+
+json::Object named_thing(const char* type, const std::string& name) {
+  return {{"@type", type}, {"name", name}};
+}
+
+// Returns an empty string if schema.org has no term for the binding.
+std::string schema_book_format(catalogue::Binding binding) {
+  using enum catalogue::Binding;
+  if (binding == kHardcover || binding == kLeather) return schema_term("Hardcover");
+  if (binding == kPaperback) return schema_term("Paperback");
+  return binding == kAudio ? schema_term("AudiobookFormat") : "";
+}
+
+const char* schema_property(catalogue::Role role) {
+  using enum catalogue::Role;
+  if (role == kEditor) return "editor";
+  if (role == kTranslator) return "translator";
+  return role == kIllustrator ? "illustrator" : "contributor";
+}
+
+json::Object schema_offer(const std::string& url, const catalogue::Book& book,
+                          std::optional<int64_t> available) {
+  const bool is_new = book.condition == catalogue::Condition::kNew;
+  // The price is a string, so that no reader rounds it.
+  json::Object offer = {{"@type", "Offer"},
+                        {"url", url},
+                        {"price", money::format_amount(book.price)},
+                        {"priceCurrency", book.price.currency},
+                        {"itemCondition", schema_term(is_new ? "NewCondition" : "UsedCondition")}};
+  if (available) offer["availability"] = schema_term(*available > 0 ? "InStock" : "OutOfStock");
+  return offer;
+}
+
+// Describes a book and its offer in JSON-LD (https://schema.org/Book and /Product). Unknown values
+// are omitted. `available` is the number of copies.
+json::Value book_structured_data(const Site& site, const catalogue::Book& book,
+                                 std::optional<int64_t> available) {
+  const std::string url = site.url.text() + book_page_path(book.id);
+  json::Object data = {{"@context", "https://schema.org"},
+                       {"@type", json::Array{"Product", "Book"}},
+                       {"url", url},
+                       {"sku", book.id},
+                       {"name", book.title},
+                       {"offers", schema_offer(url, book, available)}};
+  const auto set_if_known = [&](const char* property, const std::string& value) {
+    if (!value.empty()) data[property] = value;
+  };
+  const auto add_person = [&](const char* property, const std::string& name) {
+    if (!data.contains(property)) data[property].emplace_array();
+    data[property].as_array().push_back(named_thing("Person", name));
+  };
+  set_if_known("alternativeHeadline", book.subtitle);
+  set_if_known("description", book.description);
+  set_if_known("isbn", book.isbn13.value_or(""));
+  set_if_known("gtin13", book.isbn13.value_or(""));
+  set_if_known("inLanguage", book.language == "und" ? "" : book.language);
+  set_if_known("bookFormat", schema_book_format(book.binding));
+  set_if_known("datePublished", book.publication_date);
+  set_if_known("image", book.cover ? site.url.text() + cover_path(book.cover->name) : "");
+  for (const std::string& author : book.authors) add_person("author", author);
+  for (const auto& [name, role] : book.contributors) add_person(schema_property(role), name);
+  if (!book.publisher.empty()) data["publisher"] = named_thing("Organization", book.publisher);
+  if (!book.series.empty()) {
+    data["isPartOf"] = named_thing("BookSeries", book.series);
+    set_if_known("position", book.volume);
+  }
+  return data;
+}
+
+const shop::LegalText& select_legal_text(const std::vector<shop::LegalText>& texts,
+                                         const http::Request& request) {
+  std::vector<std::string> languages;
+  for (const shop::LegalText& text : texts) languages.push_back(text.language);
+  for (const auto& wanted :
+       {request.query_value("language"), http::preferred_language(request.headers, languages)}) {
+    const auto found = std::ranges::find(texts, wanted.value_or(""), &shop::LegalText::language);
+    if (found != texts.end()) return *found;
+  }
+  return texts.front();
+}
+
+std::string legal_message(const PageSettings& settings, const std::string& key) {
+  return markup::escape(settings.message(key));
+}
+
+std::string seller_html(const PageSettings& settings, const shop::Seller& seller) {
+  std::string html = absl::StrCat("<h2>", legal_message(settings, "static.legal.seller"),
+                                  "</h2>\n<address>", markup::escape(seller.name));
+  for (const std::string& line : seller.address) html += "<br>" + markup::escape(line);
+  const std::string email = markup::escape(seller.email);
+  absl::StrAppend(&html, "<br>", seller.country, "<br><a href=\"mailto:", email, "\">", email,
+                  "</a>");
+  for (const auto& [name, value] :
+       {std::pair{"static.legal.phone", seller.phone}, {"static.legal.vat_id", seller.vat_id}})
+    if (!value.empty())
+      absl::StrAppend(&html, "<br>", legal_message(settings, name), " ", markup::escape(value));
+  return html + "</address>\n";
+}
+
+std::string legal_link(const std::string& url, const std::string& text_html, bool current) {
+  return absl::StrCat("<a href=\"", markup::escape(url), current ? "\" aria-current=\"page" : "",
+                      "\">", text_html, "</a>\n");
+}
+
 }  // namespace
+
+std::string book_page_path(const std::string& book_id) {
+  return "/books/" + http::percent_encode(book_id);
+}
 
 std::string PageSettings::message(const std::string& key) const {
   const auto found = messages.find(key);
@@ -190,4 +304,41 @@ std::string render_html(const std::string& html_template, const PageSettings& se
             text_element("p", page.needs_script ? settings.message("static.script") : "")}});
 }
 
-}  // namespace bookstore::orchestrator
+std::vector<std::string> legal_page_ids(const shop::Settings& shop) {
+  std::vector<std::string> ids(shop::kLegalPageIds.begin(), shop::kLegalPageIds.end());
+  std::erase_if(ids, [&](const std::string& id) { return !shop.legal_pages.contains(id); });
+  return ids;
+}
+
+std::string legal_page_path(const std::string& id) {
+  return "/legal/" + id;
+}
+
+std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const shop::Settings& shop,
+                                        const std::string& id, const http::Request& request) {
+  const auto page = shop.legal_pages.find(id);
+  if (page == shop.legal_pages.end()) return std::nullopt;
+  const shop::LegalText& text = select_legal_text(page->second, request);
+  const std::string& base = settings.site.url.base_path;
+  std::string html = text.html.starts_with("<h1>")
+                         ? ""
+                         : "<h1>" + legal_message(settings, "legal." + id) + "</h1>\n";
+  absl::StrAppend(&html, "<article dir=\"auto\" lang=\"", text.language, "\">", text.html,
+                  "</article>\n", seller_html(settings, shop.seller), "<nav>");
+  for (const std::string& other : legal_page_ids(shop))
+    html += legal_link(base + legal_page_path(other), legal_message(settings, "legal." + other),
+                       other == id);
+  for (const shop::LegalText& other : page->second) {
+    if (&other == &text) continue;
+    html += legal_link(base + legal_page_path(id) + "?language=" + other.language,
+                       legal_message(settings, "static.legal.translation") + " " +
+                           absl::AsciiStrToUpper(other.language),
+                       false);
+  }
+  return HtmlPage{.title = settings.message("legal." + id),
+                  .canonical = legal_page_path(id),
+                  .content_html = html + "</nav>",
+                  .needs_script = false};
+}
+
+}  // namespace bookstore::catalogue_routes

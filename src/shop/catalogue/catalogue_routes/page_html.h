@@ -5,13 +5,22 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "catalogue/store.h"
-#include "orchestrator/storefront/site.h"
+#include "http/message.h"
+#include "http/public_url.h"
+#include "shop/settings/settings.h"
 
 // Renders the HTML that crawlers, link previews and browsers without JavaScript read. The shop's
 // script replaces the content. All functions are pure, and escape every value that they insert.
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
+
+// The shop's identity: the options --shop-name and --public-url.
+struct Site {
+  std::string name;
+  http::PublicUrl url;  // The origin is empty if the option is not set.
+};
 
 // The shop's interface texts in one language, by key (web/shop/messages).
 using Messages = std::map<std::string, std::string>;
@@ -39,6 +48,9 @@ struct HtmlPage {
   bool needs_script = true;  // Adds a request to turn on JavaScript.
 };
 
+// Returns the path of a book's web page, without the base path.
+std::string book_page_path(const std::string& book_id);
+
 // Returns the page of a book, with schema.org data. `available` is the number of copies, if known.
 HtmlPage book_html(const PageSettings& settings, const catalogue::Book& book,
                    std::optional<int64_t> available);
@@ -50,8 +62,20 @@ HtmlPage book_list_html(const PageSettings& settings, const std::string& title,
 // Returns a page that shows only the message `key` and is not indexed.
 HtmlPage notice_html(const PageSettings& settings, const std::string& key);
 
+// Returns the ids of the legal pages (imprint, terms, privacy and returns) that the owner has
+// written, in the order of their links.
+std::vector<std::string> legal_page_ids(const shop::Settings& shop);
+
+// Returns the path of a legal page, without the base path.
+std::string legal_page_path(const std::string& id);
+
+// Returns the owner's text, the seller's contact and links to the other pages, or nullopt if there
+// is no such page. The query parameter `language`, or else Accept-Language, selects a translation.
+std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const shop::Settings& shop,
+                                        const std::string& id, const http::Request& request);
+
 // Replaces {{language}}, {{name}}, {{base}}, {{head}} and {{content}} in `html_template`.
 std::string render_html(const std::string& html_template, const PageSettings& settings,
                         const HtmlPage& page);
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

@@ -1,37 +1,17 @@
-#include "orchestrator/catalogue_api/recommendation_routes.h"
-
+#include "api/customer_auth.h"
+#include "catalogue_routes/book_json.h"
+#include "catalogue_routes/routes.h"
 #include "contracts/methods.h"
 #include "ids/ids.h"
 #include "json/json.h"
-#include "orchestrator/auth/customer_auth.h"
-#include "orchestrator/catalogue_api/book_json.h"
-#include "orchestrator/middleware/problems.h"
-#include "orchestrator/middleware/request_headers.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
-using ExchangePtr = std::shared_ptr<http::Exchange>;
 using Reply = absl::StatusOr<contracts::suggestions::SuggestReply>;
 
-constexpr int64_t kSimilarDefault = 5;
-constexpr int64_t kRecommendedDefault = 10;
-constexpr int64_t kListMax = 20;
-
-// Parses the `limit` parameter. If it is invalid, responds with 400 and returns nullopt.
-std::optional<uint32_t> read_limit(http::Exchange& exchange, int64_t fallback) {
-  const auto text = exchange.request().query_value("limit");
-  const auto limit = text ? parse_number(*text, 1, kListMax) : std::optional(fallback);
-  if (!limit) {
-    respond_error(exchange, "invalid_parameter", "",
-                  {{"query:limit", "out_of_range", "From 1 to " + std::to_string(kListMax) + "."}});
-    return std::nullopt;
-  }
-  return static_cast<uint32_t>(*limit);
-}
-
-void respond_with_suggestions(const ExchangePtr& exchange, const Reply& reply) {
-  if (absl::IsNotFound(reply.status())) return respond_error(*exchange, "no_such_book");
+api::Result suggestions_response(const http::Request& request, const Reply& reply) {
+  if (absl::IsNotFound(reply.status())) return api::problem("no_such_book");
   json::Array items, degraded;
   if (reply.ok()) {
     for (const auto& suggestion : reply->suggestions()) {
@@ -47,53 +27,92 @@ void respond_with_suggestions(const ExchangePtr& exchange, const Reply& reply) {
   // A personalised list reveals purchases, so it must not remain in the browser's cache either.
   response.headers.set("Vary", "Authorization");
   response.headers.set("Cache-Control",
-                       exchange->request().headers.has("Authorization") ? "no-store" : "private");
-  exchange->respond(std::move(response));
+                       request.headers.has("Authorization") ? "no-store" : "private");
+  return response;
 }
 
 template <class M>
-void call_suggestions(const M& method, const typename M::Request& request,
-                      const RouteContext& context, const ExchangePtr& exchange) {
-  context.suggestions.call(
-      method, request,
-      {.deadline = rpc::policy_deadline(context.clock),
-       .traceparent = exchange->request().traceparent,
-       .idempotent = true},
-      [exchange](const Reply& reply) { respond_with_suggestions(exchange, reply); });
+api::Deferred call_suggestions(rpc::Client& suggestions, const M& method,
+                               const typename M::Request& request, api::Call& call) {
+  suggestions.call(method, request,
+                   {.deadline = rpc::policy_deadline(call.clock()),
+                    .traceparent = call.request().traceparent,
+                    .idempotent = true},
+                   [pending = call.shared_from_this()](const Reply& reply) {
+                     pending->reply(suggestions_response(pending->request(), reply));
+                   });
+  return {};
 }
 
-void similar_books(const RouteContext& context, const ExchangePtr& exchange) {
-  const std::string& book_id = exchange->request().path_param("id");
-  if (!ids::valid_book_id(book_id)) return respond_error(*exchange, "no_such_book");
-  auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kOptional);
-  if (!customer_id) return;
-  const auto limit = read_limit(*exchange, kSimilarDefault);
-  if (!limit) return;
+constexpr api::Route kListSimilarBooks{
+    .method = "GET",
+    .path = "/v1/books/{id}/similar",
+    .id = "listSimilarBooks",
+    .tag = "books",
+    .summary = "List similar books",
+    .description =
+        "Returns in-stock books that are often bought with this book or are related to it by "
+        "series, author, subjects or description, each with a reason. The list is shorter than "
+        "`limit`, or empty, if too few books are related. It has no other edition of the book and "
+        "no set that contains it. With a customer token, books that the customer has bought are "
+        "excluded. If the suggestions service is unavailable, the list is empty and `degraded` "
+        "reports it.",
+    .caller = api::Caller::kCustomerOrAnyone,
+    .limit = api::Limit::kSearch,
+    .cost = search_cost,
+    .dispatch = api::Dispatch::kNone,
+    .parameters = {{"id", "BookId"},
+                   api::page_limit(20, 5, "The maximum number of books to return.")},
+    .responses = {{200, "The suggestions, best first.", "SuggestionList", {"Vary"}},
+                  {401, "The customer token is invalid or expired."}},
+    .problems = {"customer_token_invalid", "no_such_book"},
+};
+api::DeferredResult similar_books(rpc::Client& suggestions, api::Call& call) {
+  if (!ids::valid_book_id(call.path("id"))) return api::problem("no_such_book");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto customer_id,
+                             api::authenticate_customer(call, api::TokenPolicy::kOptional));
+  BOOKSTORE_ASSIGN_OR_RETURN(const int64_t limit, call.number("limit"));
   contracts::suggestions::SimilarRequest request;
-  request.set_book_id(book_id);
-  request.set_limit(*limit);
-  request.set_customer_id(*std::move(customer_id));
-  call_suggestions(contracts::suggestions::kSimilar, request, context, exchange);
+  request.set_book_id(call.path("id"));
+  request.set_limit(static_cast<uint32_t>(limit));
+  request.set_customer_id(customer_id);
+  return call_suggestions(suggestions, contracts::suggestions::kSimilar, request, call);
 }
 
-void recommended_books(const RouteContext& context, const ExchangePtr& exchange) {
-  auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kRequired);
-  if (!customer_id) return;
-  const auto limit = read_limit(*exchange, kRecommendedDefault);
-  if (!limit) return;
+constexpr api::Route kListMyRecommendations{
+    .method = "GET",
+    .path = "/v1/customers/me/recommendations",
+    .id = "listMyRecommendations",
+    .tag = "books",
+    .summary = "List the customer's recommendations",
+    .description =
+        "Returns in-stock books for the authenticated customer, each with a reason. "
+        "Recommendations are based only on completed orders that were placed with this customer's "
+        "token, and exclude books that the customer has bought. A customer without such orders "
+        "gets the recent bestsellers. If the suggestions service is unavailable, the list is empty "
+        "and `degraded` reports it.",
+    .caller = api::Caller::kCustomer,
+    .limit = api::Limit::kSearch,
+    .cost = search_cost,
+    .dispatch = api::Dispatch::kNone,
+    .parameters = {api::page_limit(20, 10, "The maximum number of books to return.")},
+    .responses = {{200, "The suggestions, best first.", "SuggestionList", {"Vary"}}},
+};
+api::DeferredResult recommended_books(rpc::Client& suggestions, api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto customer_id,
+                             api::authenticate_customer(call, api::TokenPolicy::kRequired));
+  BOOKSTORE_ASSIGN_OR_RETURN(const int64_t limit, call.number("limit"));
   contracts::suggestions::RecommendRequest request;
-  request.set_customer_id(*std::move(customer_id));
-  request.set_limit(*limit);
-  call_suggestions(contracts::suggestions::kRecommend, request, context, exchange);
+  request.set_customer_id(customer_id);
+  request.set_limit(static_cast<uint32_t>(limit));
+  return call_suggestions(suggestions, contracts::suggestions::kRecommend, request, call);
 }
 
 }  // namespace
 
-void add_recommendation_routes(http::Router& router, const RouteContext& context) {
-  router.add("GET", "/v1/books/{id}/similar",
-             [&context](const ExchangePtr& exchange) { similar_books(context, exchange); });
-  router.add("GET", "/v1/customers/me/recommendations",
-             [&context](const ExchangePtr& exchange) { recommended_books(context, exchange); });
+void add_recommendation_routes(api::Routes& routes, rpc::Client& suggestions) {
+  routes.add(kListSimilarBooks, similar_books, std::ref(suggestions));
+  routes.add(kListMyRecommendations, recommended_books, std::ref(suggestions));
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

@@ -1,11 +1,40 @@
 #pragma once
 
-#include "http/router.h"
-#include "orchestrator/route_context.h"
+#include <cstddef>
+#include <cstdint>
 
-namespace bookstore::orchestrator {
+#include "api/call.h"
+#include "catalogue/search/facet_counts.h"
+#include "catalogue/store.h"
+#include "postgres/pool.h"
+#include "rpc/client.h"
 
-// Registers GET /v1/books (listing and search) and GET /v1/books/{id}.
-void add_book_routes(http::Router& router, const RouteContext& context);
+namespace bookstore::catalogue_routes {
 
-}  // namespace bookstore::orchestrator
+// What the shoppers' routes use. The objects must outlive the server.
+struct Services {
+  catalogue::Store& store;  // On the connections of api::Dispatch::kCatalogue.
+  catalogue::FacetCounter& facet_counter;
+  postgres::Pool& search_pool;  // Separate connections for keyword searches.
+  rpc::Client& suggestions;
+};
+
+// Adds the catalogue's API: books, covers, exclusions and the three groups below. The web pages are
+// in storefront.h.
+void add_routes(api::Routes& routes, const Services& services);
+
+// Adds the lists of similar and recommended books.
+void add_recommendation_routes(api::Routes& routes, rpc::Client& suggestions);
+// Adds the routes with which an operator adds, reads, replaces and removes one book.
+void add_edit_routes(api::Routes& routes);
+// Adds the import and the export of books and stock. A process runs one of the two at a time; a
+// second request gets 503.
+void add_import_routes(api::Routes& routes);
+
+// Maximum size of an imported file, in bytes.
+inline constexpr size_t kImportBytesMax = 4 << 20;
+
+// Returns the tokens of api::Limit::kSearch that a request takes.
+int64_t search_cost(const http::Request& request);
+
+}  // namespace bookstore::catalogue_routes

@@ -1,4 +1,4 @@
-#include "orchestrator/catalogue_api/stale_cache.h"
+#include "catalogue_routes/stale_cache.h"
 
 #include <memory>
 #include <string>
@@ -8,7 +8,7 @@
 #include "http/forwarding_exchange.h"
 #include "json/json.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
 constexpr base::DurationMs kLifetimeMs = 30 * 60'000;
@@ -92,19 +92,17 @@ class CachingExchange final : public http::ForwardingExchange {
 
 }  // namespace
 
-void add_stale_cache(http::Router& router, const base::Clock& clock) {
+std::function<http::Handler(http::Handler)> stale_cache(const base::Clock& clock) {
   const auto pages =
       std::make_shared<Pages>(Pages::Config{.lifetime_ms = kLifetimeMs, .capacity = kPagesMax});
-  router.wrap_handlers([&](const http::Route& route, http::Handler handler) -> http::Handler {
-    if (route.method != "GET") return handler;
-    if (route.pattern != "/v1/books" && route.pattern != "/v1/books/{id}") return handler;
+  return [pages, &clock](http::Handler handler) -> http::Handler {
     return [handler = std::move(handler), pages,
             &clock](const std::shared_ptr<http::Exchange>& exchange) {
       std::string key = key_of(exchange->request());
       if (key.empty()) return handler(exchange);
       handler(std::make_shared<CachingExchange>(exchange, std::move(key), pages, clock));
     };
-  });
+  };
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::catalogue_routes

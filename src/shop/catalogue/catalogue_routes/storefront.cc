@@ -1,30 +1,76 @@
-#include "orchestrator/storefront/page_routes.h"
+#include "catalogue_routes/storefront.h"
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "api/request_headers.h"
+#include "base/bytes.h"
+#include "catalogue/store.h"
+#include "catalogue_routes/book_search.h"
+#include "catalogue_routes/routes.h"
 #include "http/accept.h"
+#include "http/cross_origin.h"
 #include "http/forwarding_exchange.h"
 #include "ids/ids.h"
-#include "orchestrator/catalogue_api/book_page.h"
-#include "orchestrator/payments_api/stripe_page_policy.h"
-#include "orchestrator/storefront/legal_page.h"
-#include "orchestrator/storefront/page_html.h"
-#include "orchestrator/storefront/site_response.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::catalogue_routes {
 namespace {
 
 using QueryParameters = std::vector<std::pair<std::string, std::string>>;
 
 constexpr char kHomePagePattern[] = "/";
 constexpr char kBookPagePattern[] = "/books/{id}";
+constexpr char kLegalPagePattern[] = "/legal/{id}";
 constexpr size_t kBooksPerListPage = 24;  // As in web/shop/search_results.ts.
+
+// Shared by the requests for pages.
+struct PageSources {
+  Storefront storefront;
+  std::shared_ptr<const WebPages> pages;
+};
+using PageSourcesPtr = std::shared_ptr<const PageSources>;
+
+// Returns `storefront.site`. Without --public-url, the origin comes from the request's Host header
+// and a trusted proxy's X-Forwarded-Proto.
+Site site_for(const Storefront& storefront, const http::Request& request) {
+  Site site = storefront.site;
+  if (!site.url.origin.empty()) return site;
+  constexpr size_t kHostBytesMax = 260;  // A DNS name and a port. A sitemap repeats it per book.
+  const std::string scheme = storefront.trusted_proxies.is_https(request) ? "https://" : "http://";
+  const std::string_view host = request.header("Host");
+  if (host.size() <= kHostBytesMax)
+    site.url.origin = http::normalise_origin(scheme + std::string(host));
+  if (site.url.origin.empty()) site.url.origin = scheme + "localhost";
+  return site;
+}
+
+// Returns the Content-Security-Policy `policy` with the sources that Stripe.js, the Payment Element
+// and 3-D Secure need (https://docs.stripe.com/security/guide#content-security-policy). It omits
+// those for the Address Element and for Link, which the shop does not use.
+std::string with_stripe_sources(std::string_view policy) {
+  constexpr std::pair<std::string_view, std::string_view> kSources[] = {
+      {"script-src ", "https://js.stripe.com https://*.js.stripe.com "},
+      {"connect-src ", "https://api.stripe.com "},
+      {"frame-src ", "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com "}};
+  std::string result(policy);
+  for (const auto& [directive, sources] : kSources) {
+    if (const size_t at = result.find(directive); at != std::string::npos) {
+      result.insert(at + directive.size(), sources);
+    } else {
+      result.append("; ").append(directive).append(sources).pop_back();
+    }
+  }
+  return result;
+}
 
 // Builds the responses to one request for a page.
 class PageResponder {
  public:
-  PageResponder(const RouteContext& context, const WebPages& pages, const http::Request& request)
-      : context_(context), pages_(pages), request_(request), settings_(select_settings()) {}
+  PageResponder(const PageSources& sources, const http::Request& request)
+      : storefront_(sources.storefront),
+        pages_(*sources.pages),
+        request_(request),
+        settings_(select_settings()) {}
 
   const PageSettings& settings() const { return settings_; }
 
@@ -34,12 +80,12 @@ class PageResponder {
     response.headers.set("Content-Type", "text/html; charset=utf-8");
     response.headers.set("Vary", "Accept-Language");
     // A shopper reaches the checkout from any page of the shop without loading a new document.
-    if (context_.payments.provider != shop::PaymentProvider::kSandbox &&
+    if (storefront_.payment_provider != shop::PaymentProvider::kSandbox &&
         !pattern.starts_with("/console")) {
       constexpr char kPolicy[] = "Content-Security-Policy";
       response.headers.set(kPolicy, with_stripe_sources(pages_.headers.get(kPolicy)));
     }
-    return site_response(context_, request_, std::move(response));
+    return site_response(storefront_, request_, std::move(response));
   }
   http::Response not_found(const std::string& pattern) const {
     return page(pattern, notice_html(settings_, "static.not_found"), 404);
@@ -51,10 +97,10 @@ class PageResponder {
     for (const auto& entry : pages_.messages) languages.push_back(entry.first);
     const std::string language =
         http::preferred_language(request_.headers, languages).value_or(kDefaultPageLanguage);
-    return {site_for(context_, request_), language, pages_.messages.at(language)};
+    return {site_for(storefront_, request_), language, pages_.messages.at(language)};
   }
 
-  const RouteContext& context_;
+  const Storefront& storefront_;
   const WebPages& pages_;
   const http::Request& request_;
   const PageSettings settings_;
@@ -93,17 +139,14 @@ std::optional<catalogue::BrowseRequest> crawlable_list(const QueryParameters& pa
   return list;
 }
 
-void respond_with_list_page(const RouteContext& context, const WebPages& pages,
-                            http::Exchange& exchange, const catalogue::BrowseRequest& list,
-                            QueryParameters filter) {
-  const PageResponder responder(context, pages, exchange.request());
-  const auto found =
-      context.catalogue.list(list, context.deadline_after(RouteContext::kReadTimeoutMs));
+api::Result list_page(const PageSources& sources, api::Call& call,
+                      const catalogue::BrowseRequest& list, QueryParameters filter) {
+  const PageResponder responder(sources, call.request());
+  const auto found = catalogue::Store(call.pool()).list(list, call.deadline());
   if (absl::IsInvalidArgument(found.status()))  // The cursor's book has been deleted.
-    return exchange.respond(responder.not_found(kHomePagePattern));
-  if (!found.ok()) return respond_database_error(exchange, found.status());
-  if (found->books.empty() && !filter.empty())
-    return exchange.respond(responder.page(kHomePagePattern, {}));
+    return responder.not_found(kHomePagePattern);
+  BOOKSTORE_RETURN_IF_ERROR(found.status());
+  if (found->books.empty() && !filter.empty()) return responder.page(kHomePagePattern, {});
   const std::string title = filter.empty() ? "" : filter.front().second;
   // The script shows the first page whatever the cursor, so later pages are not indexed separately.
   const std::string canonical = "/" + encode_query(filter);
@@ -111,64 +154,85 @@ void respond_with_list_page(const RouteContext& context, const WebPages& pages,
   HtmlPage page = book_list_html(responder.settings(), title, found->books,
                                  found->next_cursor.empty() ? "" : "/" + encode_query(filter));
   page.canonical = canonical;
-  exchange.respond(responder.page(kHomePagePattern, page));
+  return responder.page(kHomePagePattern, page);
 }
 
-void respond_with_book_page(const RouteContext& context, const WebPages& pages,
-                            http::Exchange& exchange) {
-  const PageResponder responder(context, pages, exchange.request());
-  const std::string& book_id = exchange.request().path_param("id");
-  const auto deadline = context.deadline_after(RouteContext::kReadTimeoutMs);
-  const auto listed = context.catalogue.get(book_id, deadline);
-  if (absl::IsNotFound(listed.status()))
-    return exchange.respond(responder.not_found(kBookPagePattern));
-  if (!listed.ok()) return respond_database_error(exchange, listed.status());
-  const auto available = find_available(available_or_none(context, {book_id}, deadline), book_id);
-  exchange.respond(
-      responder.page(kBookPagePattern, book_html(responder.settings(), listed->book, available)));
+api::Result book_page(const PageSources& sources, api::Call& call) {
+  const PageResponder responder(sources, call.request());
+  const std::string& book_id = call.path("id");
+  const auto deadline = call.deadline();
+  const auto listed = catalogue::Store(call.pool()).get(book_id, deadline);
+  if (absl::IsNotFound(listed.status())) return responder.not_found(kBookPagePattern);
+  BOOKSTORE_RETURN_IF_ERROR(listed.status());
+  const auto available =
+      find_available(available_or_none(call.pool(), {book_id}, deadline), book_id);
+  return responder.page(kBookPagePattern, book_html(responder.settings(), listed->book, available));
 }
 
-// Runs on the HTTP thread.
-void serve_page(const RouteContext& context, const std::shared_ptr<const WebPages>& pages,
-                const std::string& pattern, const std::shared_ptr<http::Exchange>& exchange) {
-  const http::Request& request = exchange->request();
-  if (pattern == kBookPagePattern) {
-    if (!ids::valid_book_id(request.path_param("id")))
-      return exchange->respond(PageResponder(context, *pages, request).not_found(pattern));
-    run_on_catalogue_thread(context, exchange, [&context, pages, exchange] {
-      respond_with_book_page(context, *pages, *exchange);
-    });
-    return;
-  }
+// A page that needs no database, and therefore no limit. The web build supplies the paths.
+constexpr api::Route kPlainPage{
+    .method = "GET",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kNone,
+    .dispatch = api::Dispatch::kNone,
+    .responses = {{.media = {"text/html"}}},
+};
+http::Response get_plain_page(const PageSources& sources, const api::Call& call) {
+  const std::string pattern(call.route().path);
+  const PageResponder responder(sources, call.request());
   if (pattern == kLegalPagePattern) {
-    const PageResponder responder(context, *pages, request);
-    const auto page = legal_page_html(responder.settings(), *context.settings.current(),
-                                      request.path_param("id"), request);
-    return exchange->respond(page ? responder.page(pattern, *page) : responder.not_found(pattern));
-  }
-  QueryParameters filter;
-  const auto list =
-      pattern == kHomePagePattern ? crawlable_list(request.query, filter) : std::nullopt;
-  if (list) {
-    run_on_catalogue_thread(context, exchange, [&context, pages, exchange, list, filter] {
-      respond_with_list_page(context, *pages, *exchange, *list, filter);
-    });
-    return;
+    const auto page = legal_page_html(responder.settings(), *sources.storefront.settings.current(),
+                                      call.path("id"), call.request());
+    return page ? responder.page(pattern, *page) : responder.not_found(pattern);
   }
   // Of the pages that only the script can show, the help is the only one that is public.
-  const HtmlPage page{.canonical = pattern == "/help" ? pattern : ""};
-  exchange->respond(PageResponder(context, *pages, request).page(pattern, page));
+  return responder.page(pattern, {.canonical = pattern == "/help" ? pattern : ""});
+}
+
+constexpr api::Route kHomePage{
+    .method = "GET",
+    .path = kHomePagePattern,
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kSearch,
+    .cost = search_cost,
+    .dispatch = api::Dispatch::kCatalogue,
+    .starts_on_http_thread = true,
+    .responses = {{.media = {"text/html"}}},
+};
+api::Deferred get_home_page(const PageSourcesPtr& sources, api::Call& call) {
+  QueryParameters filter;
+  if (const auto list = crawlable_list(call.request().query, filter))
+    return call.dispatch(
+        [=](api::Call& dispatched) { return list_page(*sources, dispatched, *list, filter); });
+  call.reply(get_plain_page(*sources, call));
+  return {};
+}
+
+constexpr api::Route kBookPage{
+    .method = "GET",
+    .path = kBookPagePattern,
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kBrowse,
+    .dispatch = api::Dispatch::kCatalogue,
+    .starts_on_http_thread = true,
+    .responses = {{.media = {"text/html"}}},
+};
+api::Deferred get_book_page(const PageSourcesPtr& sources, api::Call& call) {
+  if (ids::valid_book_id(call.path("id")))
+    return call.dispatch([=](api::Call& dispatched) { return book_page(*sources, dispatched); });
+  call.reply(PageResponder(*sources, call.request()).not_found(kBookPagePattern));
+  return {};
 }
 
 std::optional<http::Response> unknown_path_response(const http::Router& router,
-                                                    const RouteContext& context,
-                                                    const WebPages& pages,
+                                                    const PageSources& sources,
                                                     const http::Request& request) {
   if (request.method != "GET" && request.method != "HEAD") return std::nullopt;
   // Only the path of a page is a target, so "//other.example/" is not redirected.
   const std::string trimmed = request.path.substr(0, request.path.find_last_not_of('/') + 1);
-  if (pages.templates.contains(router.match("GET", trimmed).pattern)) {
-    const std::string target = context.site.url.base_path + trimmed + encode_query(request.query);
+  if (sources.pages->templates.contains(router.match("GET", trimmed).pattern)) {
+    const std::string target =
+        sources.storefront.site.url.base_path + trimmed + encode_query(request.query);
     return http::Response{.status = 301, .headers = {{"Location", target}}};
   }
   const bool is_navigation = request.header("Accept").find("text/html") != std::string_view::npos;
@@ -176,23 +240,22 @@ std::optional<http::Response> unknown_path_response(const http::Router& router,
   if (!is_navigation || is_below("/v1") || is_below("/admin") || is_below("/assets"))
     return std::nullopt;  // The server responds with a JSON problem.
   const std::string pattern = is_below("/console") ? "/console" : kBookPagePattern;
-  if (!pages.templates.contains(pattern)) return std::nullopt;
-  return PageResponder(context, pages, request).not_found(pattern);
+  if (!sources.pages->templates.contains(pattern)) return std::nullopt;
+  return PageResponder(sources, request).not_found(pattern);
 }
 
 class ErrorPageExchange final : public http::ForwardingExchange {
  public:
-  ErrorPageExchange(std::shared_ptr<http::Exchange> exchange, const RouteContext& context,
-                    std::shared_ptr<const WebPages> pages, std::string pattern)
+  ErrorPageExchange(std::shared_ptr<http::Exchange> exchange, PageSourcesPtr sources,
+                    std::string pattern)
       : ForwardingExchange(std::move(exchange)),
-        context_(context),
-        pages_(std::move(pages)),
+        sources_(std::move(sources)),
         pattern_(std::move(pattern)) {}
 
   void respond(http::Response response) override {
     if (response.status != 429 && response.status != 503)
       return ForwardingExchange::respond(std::move(response));
-    const PageResponder responder(context_, *pages_, request());
+    const PageResponder responder(*sources_, request());
     HtmlPage notice = notice_html(responder.settings(), "static.unavailable");
     const bool exists =
         response.status == 503 && pattern_ == kHomePagePattern && request().query.empty();
@@ -204,36 +267,146 @@ class ErrorPageExchange final : public http::ForwardingExchange {
   }
 
  private:
-  const RouteContext& context_;
-  const std::shared_ptr<const WebPages> pages_;
+  const PageSourcesPtr sources_;
   const std::string pattern_;
 };
 
-}  // namespace
+constexpr int64_t kSitemapsMax = 50'000;  // The protocol's limit for an index.
+constexpr int64_t kSitemapNumberMax = 1'000'000'000'000;
+constexpr int64_t kSitemapTokens = 10;  // A sitemap lists thousands of books.
+constexpr base::DurationMs kSitemapTimeoutMs = 5'000;
 
-void add_page_routes(http::Router& router, const RouteContext& context,
-                     const std::shared_ptr<const WebPages>& pages) {
-  for (const auto& entry : pages->templates) {
-    router.add("GET", entry.first,
-               [&context, pages, pattern = entry.first](const auto& exchange) {
-                 serve_page(context, pages, pattern, exchange);
-               },
-               {"text/html"});
-  }
-  router.set_not_found_handler([&router, &context, pages](const http::Request& request) {
-    return unknown_path_response(router, context, *pages, request);
-  });
+// The URLs need no XML escaping: the origin and base path are validated, and ids percent-encoded.
+http::Response xml_response(const Storefront& storefront, api::Call& call, const char* root,
+                            const std::string& entries) {
+  std::string xml = absl::StrCat("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<", root,
+                                 " xmlns=\"http://www.sitemaps.org/schemas/sitemap/0.9\">\n",
+                                 entries, "</", root, ">\n");
+  return site_response(storefront, call.request(),
+                       http::text_response(200, std::move(xml), "application/xml; charset=utf-8"));
 }
 
-void add_error_pages(http::Router& router, const RouteContext& context,
+// The page is a query parameter, because a sitemap may list only URLs below its own folder.
+api::Result sitemap_index(const Storefront& storefront, api::Call& call) {
+  const auto blocks = catalogue::list_revision_blocks(call.pool(), kSitemapsMax - 1,
+                                                      call.deadline_after(kSitemapTimeoutMs));
+  BOOKSTORE_RETURN_IF_ERROR(blocks.status());
+  const std::string start =
+      "<sitemap><loc>" + site_for(storefront, call.request()).url.text() + "/sitemap.xml?page=";
+  std::string entries = start + "home</loc></sitemap>\n";
+  for (const int64_t block : *blocks) absl::StrAppend(&entries, start, block, "</loc></sitemap>\n");
+  return xml_response(storefront, call, "sitemapindex", entries);
+}
+
+api::Result sitemap_page(const Storefront& storefront, api::Call& call, const std::string& page) {
+  const std::string start = "<url><loc>" + site_for(storefront, call.request()).url.text();
+  if (page == "home") {
+    std::string entries = start + "/</loc></url>\n";
+    for (const std::string& id : legal_page_ids(*storefront.settings.current()))
+      absl::StrAppend(&entries, start, legal_page_path(id), "</loc></url>\n");
+    return xml_response(storefront, call, "urlset", entries);
+  }
+  const auto block = api::parse_number(page, 0, kSitemapNumberMax);
+  if (!block) return http::text_response(404, "There is no such sitemap.\n");
+  const auto books =
+      catalogue::read_revision_block(call.pool(), *block, call.deadline_after(kSitemapTimeoutMs));
+  BOOKSTORE_RETURN_IF_ERROR(books.status());
+  if (books->empty()) return http::text_response(404, "This sitemap is empty.\n");
+  std::string entries;
+  for (const auto& [book_id, date] : *books) {
+    absl::StrAppend(&entries, start, book_page_path(book_id), "</loc><lastmod>", date,
+                    "</lastmod></url>\n");
+  }
+  return xml_response(storefront, call, "urlset", entries);
+}
+
+// Some crawlers accept only HTML, whatever they fetch.
+constexpr api::Route kSitemap{
+    .method = "GET",
+    .path = "/sitemap.xml",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kSearch,
+    .cost = [](const http::Request&) { return kSitemapTokens; },
+    .dispatch = api::Dispatch::kCatalogue,
+    .responses = {{.media = {"application/xml", "text/xml", "text/html"}}},
+};
+api::Result get_sitemap(const Storefront& storefront, api::Call& call) {
+  const auto page = call.parameter("page");
+  return page ? sitemap_page(storefront, call, *page) : sitemap_index(storefront, call);
+}
+
+// Allows /v1/books, which a crawler that runs scripts needs, and the pages with noindex, which a
+// crawler must fetch to see it.
+std::string robots_text(const http::PublicUrl& url) {
+  std::string text = "User-agent: *\n";
+  for (const char* path : {"/admin/", "/v1/checkout", "/v1/customers/", "/v1/orders/"})
+    absl::StrAppend(&text, "Disallow: ", url.base_path, path, "\n");
+  return absl::StrCat(text, "\nSitemap: ", url.text(), "/sitemap.xml\n");
+}
+
+constexpr api::Route kRobots{
+    .method = "GET",
+    .path = "/robots.txt",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kNone,
+    .dispatch = api::Dispatch::kNone,
+    .responses = {{.media = {"text/plain", "text/html"}}},
+};
+http::Response get_robots(const Storefront& storefront, api::Call& call) {
+  const std::string text = robots_text(site_for(storefront, call.request()).url);
+  return site_response(storefront, call.request(), http::text_response(200, text));
+}
+
+}  // namespace
+
+void add_page_routes(api::Routes& routes, const Storefront& storefront,
                      const std::shared_ptr<const WebPages>& pages) {
+  const auto sources = std::make_shared<const PageSources>(PageSources{storefront, pages});
+  for (const auto& [pattern, html] : pages->templates) {
+    if (pattern == kHomePagePattern) {
+      routes.add(kHomePage, get_home_page, sources);
+    } else if (pattern == kBookPagePattern) {
+      routes.add(kBookPage, get_book_page, sources);
+    } else {
+      // The handler owns its declaration and, through `sources`, the path.
+      const auto route = std::make_shared<api::Route>(kPlainPage);
+      route->path = pattern;
+      routes.add(*route,
+                 [route, sources](api::Call& call) { return get_plain_page(*sources, call); });
+    }
+  }
+  routes.add(kRobots, get_robots, storefront);
+  routes.add(kSitemap, get_sitemap, storefront);
+}
+
+void add_error_pages(http::Router& router, const Storefront& storefront,
+                     const std::shared_ptr<const WebPages>& pages) {
+  const auto sources = std::make_shared<const PageSources>(PageSources{storefront, pages});
+  router.set_not_found_handler([&router, sources](const http::Request& request) {
+    return unknown_path_response(router, *sources, request);
+  });
   router.wrap_handlers([&](const http::Route& route, http::Handler handler) -> http::Handler {
     if (!pages->templates.contains(route.pattern)) return handler;
-    return [handler = std::move(handler), &context, pages,
+    return [handler = std::move(handler), sources,
             pattern = route.pattern](std::shared_ptr<http::Exchange> exchange) {
-      handler(std::make_shared<ErrorPageExchange>(std::move(exchange), context, pages, pattern));
+      handler(std::make_shared<ErrorPageExchange>(std::move(exchange), sources, pattern));
     };
   });
 }
 
-}  // namespace bookstore::orchestrator
+http::Response site_response(const Storefront& storefront, const http::Request& request,
+                             http::Response response) {
+  if (response.status == 200) {
+    const http::Headers headers = response.headers;
+    const std::string etag = "\"" + std::to_string(base::hash64(response.body)) + "\"";
+    response = api::conditional_response(request, etag, std::move(response));
+    // A browser replaces the cached headers with those of a 304, which would otherwise have the
+    // API's Content-Security-Policy.
+    for (const auto& [name, value] : headers) response.headers.set(name, value);
+  }
+  response.headers.set("Cache-Control",
+                       storefront.site.url.origin.empty() ? "no-cache, private" : "no-cache");
+  return response;
+}
+
+}  // namespace bookstore::catalogue_routes

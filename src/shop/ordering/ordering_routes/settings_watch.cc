@@ -1,4 +1,4 @@
-#include "orchestrator/shop_api/settings_watch.h"
+#include "ordering_routes/settings_watch.h"
 
 #include <utility>
 
@@ -6,7 +6,7 @@
 #include "shop/settings/settings_file.h"
 #include "telemetry/log.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 
 absl::StatusOr<std::unique_ptr<SettingsWatch>> SettingsWatch::start(std::filesystem::path file,
                                                                     shop::PaymentProvider provider,
@@ -59,4 +59,4 @@ void SettingsWatch::add_monitoring(process::Readiness& readiness,
                        [this] { return error().empty() ? 0.0 : 1.0; });
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

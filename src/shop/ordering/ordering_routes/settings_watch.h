@@ -15,7 +15,7 @@
 #include "shop/settings/settings.h"
 #include "telemetry/metrics.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 
 // Holds the shop settings, and reloads them when the file or a legal page changes. An invalid
 // change leaves the active settings as they are. Thread-safe.
@@ -51,4 +51,4 @@ class SettingsWatch {
   std::optional<process::FileWatch> watch_;
 };
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

@@ -1,12 +1,13 @@
-#include "orchestrator/catalogue_api/country_route.h"
+#include "ordering_routes/shop_routes.h"
 
 #include <memory>
 
+#include "api/static_response.h"
+#include "documents/documents.h"
 #include "json/json.h"
-#include "orchestrator/middleware/static_response.h"
 #include "validation/country.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 namespace {
 
 // Returns the rule's pattern with the same optional prefixes as checkout validation, such as the
@@ -34,6 +35,79 @@ json::Object country_json(const validation::AddressRule& rule) {
   return country;
 }
 
+constexpr api::Route kListCountries{
+    .method = "GET",
+    .path = "/v1/countries",
+    .id = "listCountries",
+    .tag = "orders",
+    .summary = "List address rules by country",
+    .description =
+        "Returns the rules that checkout uses to validate addresses, so that forms can apply them "
+        "too. Before you match a postal code against the pattern, convert it to upper case and "
+        "remove spaces, hyphens and dots. A country without a pattern does not require a postal "
+        "code.",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kBrowse,
+    .dispatch = api::Dispatch::kNone,
+    .parameters = {{"If-None-Match"}},
+    .responses =
+        {{200, "The address rules of all countries.", "CountryList", {"ETag", "Cache-Control"}},
+         {.status = 304,
+          .description = "The resource has not changed.",
+          .headers = {"ETag", "Cache-Control"}}},
+};
+api::Deferred list_countries(const std::shared_ptr<const api::StaticResponse>& countries,
+                             api::Call& call) {
+  countries->respond(call);
+  return {};
+}
+
+json::Object shop_json(const catalogue_routes::Storefront& storefront,
+                       const std::string& publishable_key) {
+  const auto settings = storefront.settings.current();
+  json::Array countries, pages;
+  for (const auto& rule : validation::address_rules())
+    if (shop::zone_for(*settings, rule.country) != nullptr) countries.emplace_back(rule.country);
+  for (const std::string& id : catalogue_routes::legal_page_ids(*settings))
+    pages.push_back(json::Object{
+        {"id", id},
+        {"url", storefront.site.url.base_path + catalogue_routes::legal_page_path(id)}});
+  const bool sandbox = storefront.payment_provider == shop::PaymentProvider::kSandbox;
+  json::Object payment{{"provider", sandbox ? "sandbox" : "stripe"}};
+  if (!sandbox) payment["publishable_key"] = publishable_key;
+  return {{"seller", documents::seller_json(settings->seller)},
+          {"example", settings->example},
+          {"prices_include_tax", settings->prices_include_tax},
+          {"countries", std::move(countries)},
+          {"legal_pages", std::move(pages)},
+          {"payment", std::move(payment)}};
+}
+
+constexpr api::Route kGetShop{
+    .method = "GET",
+    .path = "/v1/shop",
+    .id = "getShop",
+    .tag = "orders",
+    .summary = "Get the seller and the shop's settings",
+    .description =
+        "Returns who sells, to which countries, the legal pages, and how a client collects the "
+        "card.",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kBrowse,
+    .dispatch = api::Dispatch::kNone,
+    .parameters = {{"If-None-Match"}},
+    .responses = {{200, "The current settings.", "Shop", {"ETag", "Cache-Control"}},
+                  {.status = 304,
+                   .description = "The resource has not changed.",
+                   .headers = {"ETag", "Cache-Control"}}},
+};
+http::Response get_shop(const catalogue_routes::Storefront& storefront,
+                        const std::string& publishable_key, api::Call& call) {
+  const std::string body = json::write(shop_json(storefront, publishable_key));
+  return catalogue_routes::site_response(storefront, call.request(),
+                                         http::text_response(200, body, "application/json"));
+}
+
 }  // namespace
 
 json::Array countries_json() {
@@ -43,13 +117,13 @@ json::Array countries_json() {
   return countries;
 }
 
-void add_country_route(http::Router& router) {
-  const auto response = std::make_shared<const StaticResponse>(
+void add_shop_routes(api::Routes& routes, const catalogue_routes::Storefront& storefront,
+                     const std::string& stripe_publishable_key) {
+  const auto countries = std::make_shared<const api::StaticResponse>(
       "application/json", json::write(json::Object{{"items", countries_json()}}),
       "public, max-age=3600");
-  router.add("GET", "/v1/countries", [response](const std::shared_ptr<http::Exchange>& exchange) {
-    response->respond(*exchange);
-  });
+  routes.add(kListCountries, list_countries, countries);
+  routes.add(kGetShop, get_shop, storefront, stripe_publishable_key);
 }
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

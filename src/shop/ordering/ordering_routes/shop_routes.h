@@ -1,16 +1,20 @@
 #pragma once
 
-#include "http/router.h"
-#include "json/fwd.h"
+#include <string>
 
-namespace bookstore::orchestrator {
+#include "api/call.h"
+#include "catalogue_routes/storefront.h"
 
-// Registers GET /v1/countries, which lists the required address fields and the postal code pattern
-// of each country. It is generated from the rules that validate addresses at checkout, so that
+namespace bookstore::ordering_routes {
+
+// Adds GET /v1/shop and GET /v1/countries, which a client reads to build its checkout form.
+// `stripe_publishable_key` is unused with the sandbox provider.
+void add_shop_routes(api::Routes& routes, const catalogue_routes::Storefront& storefront,
+                     const std::string& stripe_publishable_key);
+
+// Returns the items of GET /v1/countries: the required address fields and the postal code pattern
+// of each country. They are generated from the rules that validate addresses at checkout, so that
 // forms require exactly the same fields.
-void add_country_route(http::Router& router);
-
-// Returns the items of that response.
 json::Array countries_json();
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

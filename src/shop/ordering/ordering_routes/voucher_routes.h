@@ -1,12 +1,11 @@
 #pragma once
 
-#include "orchestrator/admin_api/admin_router.h"
-#include "orchestrator/route_context.h"
+#include "api/call.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 
-// Registers GET and POST /admin/v1/vouchers, and GET, PUT and DELETE /admin/v1/vouchers/{id}. The
-// audit log records a voucher's id and never its code, because anyone can redeem a code.
-void add_voucher_routes(AdminRouter& router, const RouteContext& context);
+// Adds the routes under /admin/v1/vouchers. Anyone who knows a code can redeem it, so reading needs
+// the same scope as writing, and the audit log records a voucher's id and never its code.
+void add_voucher_routes(api::Routes& routes);
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

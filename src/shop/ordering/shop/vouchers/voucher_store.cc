@@ -90,8 +90,15 @@ absl::StatusOr<std::optional<Voucher>> find_voucher(postgres::Pool& pool, const 
 absl::StatusOr<std::vector<StoredVoucher>> list_vouchers(postgres::Pool& pool,
                                                          const VoucherQuery& query,
                                                          base::Deadline deadline) {
-  return postgres::all<StoredVoucher>(
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
       pool.query(kListVouchers, {query.before_id, query.code_part, query.limit}, deadline));
+  std::vector<StoredVoucher> vouchers;
+  postgres::read_each(rows, [&](const postgres::Row& row) {
+    vouchers.push_back(postgres::as<StoredVoucher>(row));
+    vouchers.back().damage = base::str(row.status().message());
+  }).IgnoreError();
+  return vouchers;
 }
 
 absl::StatusOr<VoucherResult> read_voucher(postgres::Pool& pool, int64_t id,

@@ -30,6 +30,8 @@ struct StoredVoucher {
   Voucher voucher;
   // In the order of `excluded_book_ids`. Empty for a book that has left the catalogue.
   std::vector<std::string> excluded_titles;
+  // Why a part of the row is unreadable, and therefore zero or empty. Empty for an intact row.
+  std::string damage;
 };
 
 struct VoucherQuery {
@@ -37,7 +39,8 @@ struct VoucherQuery {
   std::string code_part;  // In upper case. Empty matches every code.
   size_t limit = 50;
 };
-// Returns the matching vouchers, newest first.
+// Returns the matching vouchers, newest first. It includes damaged ones, for which the other
+// functions return DataLoss.
 absl::StatusOr<std::vector<StoredVoucher>> list_vouchers(postgres::Pool& pool,
                                                          const VoucherQuery& query,
                                                          base::Deadline deadline);

@@ -1,4 +1,4 @@
-# Adds the source folders in layer order (docs/architecture.md).
+# Adds the source folders so that each follows its dependencies (docs/architecture.md).
 cmake_minimum_required(VERSION 3.25)
 project(bookstore VERSION 0.1.0 LANGUAGES CXX)
 
@@ -9,28 +9,23 @@ include(externals)
 include(layers)
 include(testing)
 
-foreach(folder IN ITEMS
-    # layer 0
-    lib/base lib/i18n
-    # layer 1
-    lib/json lib/causality lib/resilience lib/raft lib/crypto lib/telemetry lib/terminal lib/learning
-    lib/markup lib/spreadsheet
-    common/ids common/money common/crash common/keys common/checkers common/failure_policy common/validation
-    common/contracts
-    # layer 2
-    lib/embedding common/rpc lib/http lib/otlp lib/postgres
-    # layer 3
-    shop/ordering/shop shop/catalogue/catalogue shop/ordering/orders shop/ordering/cluster_record shop/ordering/executor_client common/operators common/api common/participant common/process
-    common/configuration
-    # layer 4
-    services/transaction_verification shop/ordering/shop/settings services/fraud_detection services/suggestions
-    services/inventory services/payment services/payment/stripe shop/ordering/checkout services/order_executor tools/platform
-    shop/catalogue/covers shop/fulfilment/fulfilment shop/fulfilment/documents shop/fulfilment/outbox
-    # layer 5
-    shop/catalogue/catalogue_routes shop/ordering/ordering_routes shop/fulfilment/fulfilment_routes
-    services/orchestrator tools/cli)
-  add_subdirectory(src/${folder})
-endforeach()
+function(add_modules group)
+  foreach(module IN LISTS ARGN)
+    add_subdirectory(src/${group}/${module})
+  endforeach()
+endfunction()
+
+add_modules(lib base i18n json causality resilience raft crypto telemetry terminal learning markup spreadsheet
+  embedding http otlp postgres)
+add_modules(common ids money crash keys checkers failure_policy validation contracts rpc operators participant
+  process configuration api)
+add_modules(shop/catalogue catalogue covers)
+add_modules(shop/ordering shop shop/settings orders cluster_record executor_client checkout)
+add_modules(shop/fulfilment fulfilment documents outbox)
+add_modules(shop catalogue/catalogue_routes ordering/ordering_routes fulfilment/fulfilment_routes)
+add_modules(services transaction_verification fraud_detection suggestions inventory payment payment/stripe
+  order_executor orchestrator)
+add_modules(tools platform cli)
 
 set(CMAKE_UNITY_BUILD ${BOOKSTORE_UNITY})
 add_subdirectory(apps)

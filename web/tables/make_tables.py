@@ -9,7 +9,7 @@ import sys
 
 WEB = pathlib.Path(__file__).resolve().parent.parent
 RULES = WEB.parent / "src" / "common" / "validation"
-CURRENCIES = WEB.parent / "src" / "common" / "money" / "currency.cc"
+CURRENCIES = WEB.parent / "src" / "common" / "money" / "money.cc"
 MAX_OPTIONAL_REGIONS = 10
 DEFAULT_FORM = "line1 / postal_code city"
 FIELDS = ("line1", "line2", "city", "region", "postal_code")

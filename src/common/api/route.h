@@ -128,7 +128,7 @@ struct Route {
 
   Caller caller = Caller::kOperator;
   // An operator route requires both. For a GET route, only denied requests are recorded.
-  std::string_view scope;  // From operators/token.h, or kAnyScope.
+  std::string_view scope;  // From operators/authenticator.h, or kAnyScope.
   std::string_view audit;  // The action in the audit log.
 
   Limit limit = Limit::kFailedAuthentication;       // A public route must choose another.

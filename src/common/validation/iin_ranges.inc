@@ -2,7 +2,7 @@
 // by prefix length in descending order, then by value.
 //
 // The ranges are those published by the card schemes, as listed in braintree/credit-card-type
-// 10.3.0 (MIT), with the lengths of card_brand.cc. Overlapping ranges of one brand are merged, and
+// 10.3.0 (MIT), with the lengths of card.cc. Overlapping ranges of one brand are merged, and
 // Maestro's are split around those of other brands. 650923 is within Elo's 650901-650978 but is
 // assigned to Troy, which lists it individually. RuPay's ranges come from Indian payment gateways.
 // UnionPay's 62 and Verve's 650002-650027 come from Wikipedia's "Payment card number".

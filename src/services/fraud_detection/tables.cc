@@ -202,7 +202,7 @@ struct ReferenceRate {
 };
 
 // Market rates of 2026-09-29 from https://github.com/fawazahmed0/exchange-api, rounded to two
-// significant digits. There is one for each currency of money/currency.h, sorted by code.
+// significant digits. There is one for each currency of money/money.h, sorted by code.
 // clang-format off
 constexpr auto kReferenceRates = std::to_array<ReferenceRate>({
     {"AED", 4.2}, {"AFN", 73}, {"ALL", 92}, {"AMD", 410}, {"AOA", 1000}, {"ARS", 1700},

@@ -32,7 +32,7 @@ inline constexpr int kClientHandshakeMs = 2'000;
 // A server closes a connection that has not completed the TLS and HTTP/2 handshakes by then.
 inline constexpr int kServerHandshakeMs = 2 * kClientHandshakeMs;
 
-// The gRPC channel to one address. Keepalives (keepalive.h) close its connection to a dead server.
+// The gRPC channel to one address. Keepalives close its connection to a dead server.
 // In addition, the channel is replaced by a new one, which resolves the name again, if:
 // - calls keep timing out, although the server may still acknowledge pings;
 // - the address is a name and there is no connection. gRPC would use the addresses from the time of

@@ -82,7 +82,7 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
   outcome.response = {decision.response.status, decision.response.body};
   decision.response = with_customer_token(std::move(decision.response), input.customer_token);
   if (rejected) return decision;
-  // end_wait() in payment/authorise.h sets the clock and accept_before.
+  // end_wait() in payment/payment_worker.h sets the clock and accept_before.
   auto submit = submit_request({.order_id = input.order.order_id.value,
                                 .lines = input.order.lines,
                                 .total = input.order.total,

@@ -76,7 +76,7 @@ struct ClusterRow {
   base::WallMs first_time_ms = 0;
 
   uint64_t projected_index = 0;  // highest log index that was written to an order row
-  std::string closed_code;       // see closure.h; empty if open
+  std::string closed_code;       // see Closure; empty if open
 
   friend bool operator==(const ClusterRow&, const ClusterRow&) = default;
 };

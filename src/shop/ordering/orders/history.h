@@ -69,7 +69,7 @@ absl::StatusOr<std::vector<AbandonedAttempt>> read_abandoned_attempts(postgres::
                                                                       const ids::OrderId& order_id,
                                                                       base::Deadline deadline);
 
-// Writes the event histories of orders (history_rows.h) asynchronously, in batches, on its own
+// Writes the event histories of orders asynchronously, in batches, on its own
 // thread, so that checkouts do not wait for them. Beyond rows_max queued rows, new histories are
 // dropped and counted, and the order's timeline reports the missing events. Failed writes are
 // retried without limit. Thread-safe.

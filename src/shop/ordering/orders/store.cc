@@ -31,7 +31,7 @@ constexpr Statement kRetake{R"(
 
 // --- Outcomes ------------------------------------------------------------------------------------
 
-// Sends no NOTIFY; see kWriteOutcomes in outcome_rows.cc.
+// Sends no NOTIFY; see kWriteOutcomes.
 constexpr Statement kAccept{
     "UPDATE orders.orders SET state = 'accepted', revision = revision + 1, updated_at = now(), "
     "executor_index = $3, clock = $4 "

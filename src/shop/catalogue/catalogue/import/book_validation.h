@@ -37,7 +37,7 @@ struct Validation {
 //   it from `row.replaced`, so that the stored value remains.
 // - Refuses an invalid id, ISBN, price, currency or stock count, and a title with control
 //   characters or invalid UTF-8.
-// An empty title and a price of 0 are valid, because the book may exist: see book_merge.h.
+// An empty title and a price of 0 are valid, because the book may exist: see book_row.h.
 Validation validate(BookRow& row);
 
 // Like validate(), for input that a person can correct at once. Returns every violated requirement

@@ -8,7 +8,7 @@
 namespace bookstore::checkout {
 
 // Detects forward jumps of the database clock by comparing it with the local steady clock. After a
-// jump every order looks old, so LeaseRecovery (lease_recovery.h) pauses rejecting orders for their
+// jump every order looks old, so LeaseRecovery (submit.h) pauses rejecting orders for their
 // age: abandoned checkouts for 10 minutes, and overdue reviews for an hour, in which an operator
 // can correct the clock. Not thread-safe.
 class ClockJumpGuard {

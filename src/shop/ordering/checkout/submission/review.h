@@ -42,7 +42,7 @@ PreparedDecision prepare_transition(const Context& context, const orders::OrderF
                                     orders::State to);
 
 // Stores the decision and, if the order was approved, submits it to the executor. If that fails,
-// LeaseRecovery (lease_recovery.h) repeats it. After an error, which is always a database error,
+// LeaseRecovery (submit.h) repeats it. After an error, which is always a database error,
 // the decision may or may not be stored, so the caller should read the order again. Blocks for at
 // most two database timeouts and one request timeout.
 absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest& request);

@@ -12,9 +12,4 @@ namespace bookstore::process {
 void add_health_routes(http::Router& router, const Readiness& readiness,
                        telemetry::Registry& metrics);
 
-// Registers GET /healthz, /readyz and /readyz/local for a public listener. They return the same
-// status codes, but do not name the checks, whose reasons reveal internal addresses and which
-// protections are down.
-void add_public_health_routes(http::Router& router, const Readiness& readiness);
-
 }  // namespace bookstore::process

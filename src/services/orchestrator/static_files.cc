@@ -1,4 +1,4 @@
-#include "orchestrator/middleware/static_files.h"
+#include "orchestrator/static_files.h"
 
 #include <algorithm>
 #include <memory>
@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "api/static_response.h"
 #include "base/file.h"
 #include "base/status.h"
 #include "json/json.h"
-#include "orchestrator/middleware/static_response.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -30,7 +30,7 @@ struct PageRoute {
 };
 
 struct PageList {
-  WebPages pages;  // Without the templates.
+  catalogue_routes::WebPages pages;  // Without the templates.
   std::vector<PageRoute> routes;
 };
 
@@ -99,8 +99,8 @@ absl::StatusOr<http::Headers> read_headers(const std::filesystem::path& folder,
   return headers;
 }
 
-void read_messages(const json::Object& list, WebPages& pages) {
-  pages.messages[kDefaultPageLanguage] = {};
+void read_messages(const json::Object& list, catalogue_routes::WebPages& pages) {
+  pages.messages[catalogue_routes::kDefaultPageLanguage] = {};
   const json::Value* given = list.if_contains("messages");
   if (given == nullptr || !given->is_object()) return;
   for (const auto& language : given->get_object()) {
@@ -134,10 +134,10 @@ absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
 
 }  // namespace
 
-absl::StatusOr<WebPages> add_static_files(http::Router& router,
-                                          const std::filesystem::path& folder) {
+absl::StatusOr<catalogue_routes::WebPages> add_static_files(http::Router& router,
+                                                            const std::filesystem::path& folder) {
   BOOKSTORE_ASSIGN_OR_RETURN(PageList list, read_page_list(folder));
-  WebPages& pages = list.pages;
+  catalogue_routes::WebPages& pages = list.pages;
   size_t bytes_left = kAllBytesMax;
   for (const PageRoute& route : list.routes) {
     if (pages.templates.contains(route.path) ||
@@ -153,7 +153,7 @@ absl::StatusOr<WebPages> add_static_files(http::Router& router,
       pages.templates[route.path] = std::move(bytes);
       continue;
     }
-    const auto file = std::make_shared<const StaticResponse>(
+    const auto file = std::make_shared<const api::StaticResponse>(
         route.content_type, std::move(bytes), route.cache_control, pages.headers,
         base::read_file(folder / (route.file + ".br"), kFileBytesMax).value_or(""));
     router.add(

@@ -1,23 +1,12 @@
 #pragma once
 
 #include <filesystem>
-#include <map>
-#include <string>
 
 #include "absl/status/statusor.h"
+#include "catalogue_routes/storefront.h"
 #include "http/router.h"
 
 namespace bookstore::orchestrator {
-
-inline constexpr char kDefaultPageLanguage[] = "en";
-
-// The parts of the web build that storefront/page_routes.h renders for each request.
-struct WebPages {
-  http::Headers headers;                         // Sent with every page.
-  std::map<std::string, std::string> templates;  // HTML by route pattern.
-  // Interface texts by language and key. Always contains kDefaultPageLanguage.
-  std::map<std::string, std::map<std::string, std::string>> messages;
-};
 
 // Registers routes for the static files of the web build, and returns its pages. The build lists
 // both in FOLDER/routes.json:
@@ -33,9 +22,9 @@ struct WebPages {
 // served to clients that accept Brotli.
 //
 // Returns an error if routes.json or a listed file is invalid or unreadable, or beyond 1,000
-// routes, 8 MiB per file or 64 MiB in total. Call it after add_routes(), so that a page that
-// conflicts with an API route is detected.
-absl::StatusOr<WebPages> add_static_files(http::Router& router,
-                                          const std::filesystem::path& folder);
+// routes, 8 MiB per file or 64 MiB in total. Call it after the API routes are installed, so that a
+// page that conflicts with one is detected.
+absl::StatusOr<catalogue_routes::WebPages> add_static_files(http::Router& router,
+                                                            const std::filesystem::path& folder);
 
 }  // namespace bookstore::orchestrator

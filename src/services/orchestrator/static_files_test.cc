@@ -1,4 +1,4 @@
-#include "orchestrator/middleware/static_files.h"
+#include "orchestrator/static_files.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,3 @@
-#include "orchestrator/admin_api/audit_log_route.h"
-
 #include <gtest/gtest.h>
 
 #include "tests/fakes/orchestrator/api_fixture.h"
@@ -18,7 +16,7 @@ class AuditLogRouteTest : public ApiTest {
 TEST_F(AuditLogRouteTest, PagesListActionsNewestFirstWithEncodedTargets) {
   EXPECT_EQ(send("DELETE", "/admin/v1/books/dune", bearer_).status, 204);
   EXPECT_EQ(send("DELETE", "/admin/v1/books/a%1B%FF", bearer_).status, 404);
-  operators::Access& access = *platform_->backends.context.operator_access;
+  operators::Access& access = *platform_->backends.operator_access;
   ASSERT_TRUE(access.start().ok());
   ASSERT_TRUE(access.synchronize().ok());
 
@@ -49,7 +47,7 @@ TEST_F(AuditLogRouteTest, DamagedEntryIsMarkedAndOlderEntriesFollow) {
 
 TEST_F(AuditLogRouteTest, CardNumberInPathIsMasked) {
   send("DELETE", "/admin/v1/books/4539%201488%200343%206467", bearer_);
-  operators::Access& access = *platform_->backends.context.operator_access;
+  operators::Access& access = *platform_->backends.operator_access;
   ASSERT_TRUE(access.start().ok());
   ASSERT_TRUE(access.synchronize().ok());
   EXPECT_EQ(audit_page("?limit=1").at("items").at(0).at("target"), "[card number]");

@@ -1,22 +1,29 @@
 #pragma once
 
-#include "json/json.h"
-#include "orchestrator/admin_api/admin_router.h"
-#include "orchestrator/route_context.h"
+#include <vector>
+
+#include "api/call.h"
+#include "executor_client/client.h"
+#include "failure_policy/failure_policy.h"
+#include "orders/forced_breakers.h"
+#include "rpc/client.h"
 
 namespace bookstore::orchestrator {
 
-// Registers the admin routes for the failure policy, which configures circuit breakers and
-// fallbacks:
-// - GET /admin/v1/policy returns this process's active policy and the operators' breaker overrides.
-// - POST /admin/v1/breakers/{target}/{traffic_class}/{mode} stores an override for all processes.
-//   `target` is the called service, and `mode` is forced_open, observing or automatic (no
-//   override). The traffic class `execution` covers the executor's calls to inventory and payment;
-//   for it, the status is 202 instead of 200 if the executor's leader has not confirmed the stored
-//   override within 2 s.
-void add_breaker_routes(AdminRouter& router, const RouteContext& context);
+// The owners of the circuit breakers and of their configuration. They must outlive the server.
+struct Breakers {
+  const failure_policy::ActivePolicy& policies;
+  orders::ForcedBreakers& forced;  // The operators' overrides, which all processes share.
+  executor_client::Client& executor;
+  std::vector<const rpc::Client*> services;  // Verification, payment, fraud and suggestions.
+};
 
-// Returns the response body of both routes (schema ActivePolicy in openapi.json).
-json::Object policy_json(const failure_policy::ActivePolicy& policies);
+// Adds the routes that show the failure policy and the circuit breakers, and that override a
+// breaker.
+void add_breaker_routes(api::Routes& routes, const Breakers& breakers);
+
+// Returns the schema Breaker, with the state changes at or after `since_ms`. Exposed for tests.
+json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,
+                          const orders::ForcedBreakers::OverrideMap& overrides);
 
 }  // namespace bookstore::orchestrator

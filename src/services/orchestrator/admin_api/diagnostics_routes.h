@@ -1,27 +1,36 @@
 #pragma once
 
-#include "json/json.h"
-#include "orchestrator/admin_api/admin_router.h"
-#include "orchestrator/admin_api/leader_history.h"
-#include "orchestrator/admin_api/log_search.h"
-#include "orchestrator/route_context.h"
+#include <filesystem>
+#include <vector>
+
+#include "api/call.h"
+#include "ids/ids.h"
 #include "orders/history.h"
-#include "rpc/breaker_report.h"
+#include "orders/store.h"
+#include "telemetry/log_parser.h"
 
 namespace bookstore::orchestrator {
 
-// Registers the diagnostic GET routes of the operator console, under /admin/v1:
-// - /breakers lists the circuit breakers and their state changes of the last hour.
-// - /leaders lists the executor cluster's leader changes of the last hour.
-// - /orders/{id}/attempts lists the events of earlier checkout runs that produced no outcome.
-// - /orders/{id}/log lists the log lines that concern the order.
-void add_diagnostics_routes(AdminRouter& router, const RouteContext& context);
+// Adds the routes for the audit log, and for an order's abandoned attempts and log lines. `logs` is
+// the folder with SERVICE.log and SERVICE.log.1, or empty. `orders` must outlive the server.
+void add_diagnostics_routes(api::Routes& routes, orders::Store& orders,
+                            const std::filesystem::path& logs);
 
-// Serialize the list items of those routes; exposed for tests. breaker_json() includes the state
-// changes at or after `since_ms`.
-json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,
-                          const orders::ForcedBreakers::OverrideMap& overrides);
-json::Object leader_json(const LeaderHistory::Change& change);
+// The rest is exposed for tests.
+
+using telemetry::LogLine;
+
+// Maximum number of lines that read_order_log() returns.
+inline constexpr size_t kLogLinesMax = 500;
+// Searches the service logs in `folder`, except PostgreSQL's, for lines that mention `order_id`,
+// and for warnings from `from_ms` to `until_ms` (inclusive) that mention no order. Returns the
+// latest kLogLinesMax matches, oldest first. Blocks while it reads up to two files of 8 MiB per
+// service.
+std::vector<LogLine> read_order_log(const std::filesystem::path& folder,
+                                    const ids::OrderId& order_id, base::WallMs from_ms,
+                                    base::WallMs until_ms);
+
+// These return the schemas LogLine and Attempt.
 json::Object log_line_json(const LogLine& line);
 json::Object attempt_json(const orders::AbandonedAttempt& attempt);
 

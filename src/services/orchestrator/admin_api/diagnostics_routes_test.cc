@@ -8,6 +8,8 @@
 #include <set>
 
 #include "json/json.h"
+#include "orchestrator/admin_api/breaker_routes.h"
+#include "orchestrator/admin_api/status_stream.h"
 #include "orchestrator/middleware/openapi.h"
 #include "tests/fakes/base/fake_clock.h"
 

@@ -1,22 +1,16 @@
-#include "orchestrator/admin_api/fault_route.h"
+#include "orchestrator/admin_api/fault_routes.h"
 
 #include <charconv>
 #include <memory>
-#include <utility>
 
+#include "api/request_headers.h"
 #include "base/concurrency/worker_pool.h"
 #include "http/client.h"
-#include "json/json.h"
-#include "orchestrator/middleware/problems.h"
-#include "orchestrator/middleware/request_headers.h"
 #include "telemetry/log.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
-using ExchangePtr = std::shared_ptr<http::Exchange>;
-
-constexpr char kFaultPath[] = "/admin/v1/faults";
 constexpr char kDisabledMessage[] =
     "Fault injection is disabled on this platform. Start a separate one that has it enabled: "
     "./bookstore up --fault-injection --state var-faults --http 8090";
@@ -26,74 +20,113 @@ constexpr base::DurationMs kForwardTimeoutMs = 3'000;
 // injected fault that freezes the database can block all database threads.
 class SupervisorClient {
  public:
-  SupervisorClient(const std::string& endpoint, const base::Clock& clock)
-      : secret_(endpoint.substr(0, endpoint.find('@'))), clock_(clock) {
+  explicit SupervisorClient(const std::string& endpoint)
+      : secret_(endpoint.substr(0, endpoint.find('@'))) {
     const std::string port = endpoint.substr(endpoint.rfind(':') + 1);
     std::from_chars(port.data(), port.data() + port.size(), port_);
   }
 
-  void forward(const ExchangePtr& exchange, const std::string& body) {
-    const bool submitted = threads_.try_submit([this, exchange, body] {
-      http::Client client("127.0.0.1", port_, clock_);
-      const auto response = client.request(
-          exchange->request().method, "/faults",
-          {{"Authorization", "Bearer " + secret_}, {"Content-Type", "application/json"}}, body,
-          base::Deadline::after(clock_, kForwardTimeoutMs));
-      if (!response.ok()) {
-        return respond_error(
-            *exchange, "outcome_unknown",
-            "The supervisor did not respond. Check the current state before retrying.");
-      }
-      relay_response(*exchange, *response);
-    });
-    if (!submitted) respond_error(*exchange, "overloaded");
+  api::DeferredResult forward(const api::CallPtr& call, const std::string& body) {
+    if (!threads_.try_submit([this, call, body] { call->reply(send(*call, body)); }))
+      return api::problem("overloaded");
+    return api::Deferred{};
   }
 
  private:
-  static void relay_response(http::Exchange& exchange, const http::Response& response) {
-    if (response.status == 200) {
-      return exchange.respond({.status = 200,
-                               .headers = {{"Content-Type", "application/json"}},
-                               .body = response.body});
+  api::Result send(const api::Call& call, const std::string& body) const {
+    http::Client client("127.0.0.1", port_, call.clock());
+    const auto response = client.request(
+        call.request().method, "/faults",
+        {{"Authorization", "Bearer " + secret_}, {"Content-Type", "application/json"}}, body,
+        call.deadline_after(kForwardTimeoutMs));
+    if (!response.ok()) {
+      return api::problem(
+          "outcome_unknown",
+          "The supervisor did not respond. Check the current state before retrying.");
     }
-    const auto problem = json::parse(response.body);
+    if (response->status == 200)
+      return http::text_response(200, response->body, "application/json");
+    const auto problem = json::parse(response->body);
     const json::Value* detail = problem.ok() && problem->is_object()
                                     ? problem->get_object().if_contains("detail")
                                     : nullptr;
-    respond_error(
-        exchange, response.status == 422 ? "validation_failed" : "action_refused",
+    return api::problem(
+        response->status == 422 ? "validation_failed" : "action_refused",
         detail != nullptr && detail->is_string() ? std::string(detail->get_string()) : "");
   }
 
   const std::string secret_;
   int port_ = 0;
-  const base::Clock& clock_;
   base::WorkerPool threads_{"fault-inject", 2, 16};
 };
 
+using SupervisorPtr = std::shared_ptr<SupervisorClient>;  // Null if fault injection is disabled.
+
+constexpr api::Route kGetFaultInjection{
+    .method = "GET",
+    .path = "/admin/v1/faults",
+    .id = "getFaultInjection",
+    .summary = "Get the fault injection status",
+    .description =
+        "Returns the processes that faults can be injected into, the demo load statistics and the "
+        "latest audit. The audit is refreshed every few seconds while this endpoint is polled. "
+        "Available only if the platform was started with `up --fault-injection`.",
+    .scope = operators::kRead,
+    .audit = "fault.list",
+    .dispatch = api::Dispatch::kNone,
+    .responses = {{200, "The fault injection status.", "FaultInjection"},
+                  {403,
+                   "The token is invalid or lacks the scope, or fault injection is disabled on "
+                   "this platform."}},
+    .problems = {"not_for_breaking", "outcome_unknown"},
+};
+
+api::DeferredResult show_faults(const SupervisorPtr& supervisor, api::Call& call) {
+  if (!supervisor) return api::problem("not_for_breaking", kDisabledMessage);
+  return supervisor->forward(call.shared_from_this(), "");
+}
+
+constexpr api::Route kInjectFault{
+    .method = "POST",
+    .path = "/admin/v1/faults",
+    .id = "injectFault",
+    .summary = "Inject or heal a fault, or set the demo load",
+    .description =
+        "Injects a fault into a process, heals it, or sets the rate of demo orders. A frozen, "
+        "cut-off or slowed process is healed automatically after 20 seconds. A killed process is "
+        "restarted. Available only if the platform was started with `up --fault-injection`.",
+    .scope = operators::kCluster,
+    .audit = "fault.inject",
+    .dispatch = api::Dispatch::kNone,
+    .body = {"FaultAction"},
+    .responses =
+        {{200, "The action was applied. Returns the fault injection status.", "FaultInjection"},
+         {403,
+          "The token is invalid or lacks the scope, or fault injection is disabled on this "
+          "platform."},
+         {409, "The process already has a fault, is not running, or does not support this action."},
+         {422, "The action or its parameters are invalid."}},
+    .problems = {"not_for_breaking", "action_refused", "outcome_unknown"},
+};
+
+api::DeferredResult inject_fault(const SupervisorPtr& supervisor, api::Call& call) {
+  if (!supervisor) return api::problem("not_for_breaking", kDisabledMessage);
+  if (!api::is_json_body(call.request())) return api::problem("unsupported_media_type");
+  const std::string body = call.take_body();
+  const auto parsed = json::parse(body);
+  if (!parsed.ok()) return api::problem("malformed_json");
+  telemetry::log(telemetry::Level::kInfo, "operator_action",
+                 {{"action", "inject_fault"}, {"request", json::write(*parsed)}});
+  return supervisor->forward(call.shared_from_this(), body);
+}
+
 }  // namespace
 
-void add_fault_route(AdminRouter& router, const RouteContext& context) {
-  const std::string fault_server = context.options.text("fault-server");
-  const auto supervisor = fault_server.empty()
-                              ? nullptr
-                              : std::make_shared<SupervisorClient>(fault_server, context.clock);
-  router.add("GET", kFaultPath, [supervisor](const ExchangePtr& exchange) {
-    if (!supervisor) return respond_error(*exchange, "not_for_breaking", kDisabledMessage);
-    supervisor->forward(exchange, "");
-  });
-  router.add("POST", kFaultPath, [supervisor](const ExchangePtr& exchange) {
-    if (!supervisor) return respond_error(*exchange, "not_for_breaking", kDisabledMessage);
-    if (!is_json_body(exchange->request())) {
-      return respond_error(*exchange, "unsupported_media_type");
-    }
-    const std::string body = exchange->take_body();
-    const auto parsed = json::parse(body);
-    if (!parsed.ok()) return respond_error(*exchange, "malformed_json");
-    telemetry::log(telemetry::Level::kInfo, "operator_action",
-                   {{"action", "inject_fault"}, {"request", json::write(*parsed)}});
-    supervisor->forward(exchange, body);
-  });
+void add_fault_routes(api::Routes& routes, const std::string& fault_server) {
+  const SupervisorPtr supervisor =
+      fault_server.empty() ? nullptr : std::make_shared<SupervisorClient>(fault_server);
+  routes.add(kGetFaultInjection, show_faults, supervisor);
+  routes.add(kInjectFault, inject_fault, supervisor);
 }
 
 }  // namespace bookstore::orchestrator

@@ -1,14 +1,14 @@
 #pragma once
 
-#include "orchestrator/admin_api/admin_router.h"
-#include "orchestrator/route_context.h"
+#include <string>
+
+#include "api/call.h"
 
 namespace bookstore::orchestrator {
 
-// Registers GET and POST /admin/v1/faults, the fault injection API that `./bookstore up
-// --fault-injection` enables. Requests are forwarded to the supervisor, which owns the service
-// processes, at --fault-server ("SECRET@127.0.0.1:PORT"). If that is empty, both routes
-// return 403 with the code `not_for_breaking` (fault injection is disabled).
-void add_fault_route(AdminRouter& router, const RouteContext& context);
+// Adds the fault injection API that `./bookstore up --fault-injection` enables. Requests are
+// forwarded to the supervisor, which owns the service processes, at `fault_server`
+// ("SECRET@127.0.0.1:PORT"). If that is empty, the routes return 403 `not_for_breaking`.
+void add_fault_routes(api::Routes& routes, const std::string& fault_server);
 
 }  // namespace bookstore::orchestrator

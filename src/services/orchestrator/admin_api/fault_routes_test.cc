@@ -1,4 +1,4 @@
-#include "orchestrator/admin_api/fault_route.h"
+#include "orchestrator/admin_api/fault_routes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,19 +1,57 @@
-#include "orchestrator/admin_api/fraud/label_file.h"
+#include "orchestrator/admin_api/fraud_formats.h"
 
 #include <algorithm>
-#include <optional>
+#include <span>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "base/clock.h"
 #include "base/status.h"
 #include "catalogue/import/text_encoding.h"
 #include "ids/ids.h"
 #include "learning/data_file.h"
-#include "orchestrator/admin_api/fraud/fraud_json.h"
 
 namespace bookstore::orchestrator {
 namespace {
+
+// Each table starts with the name of the enum value 1, because 0 is UNSPECIFIED.
+using EnumNames = std::span<const std::string_view>;
+constexpr std::string_view kVerdictNames[] = {"approve", "review", "reject"};
+constexpr std::string_view kLabelSourceNames[] = {"chargeback", "refund", "review"};
+constexpr std::string_view kSubjectNames[] = {"card", "email", "address", "network", "recipient"};
+constexpr std::string_view kListNames[] = {"block", "allow"};
+constexpr std::string_view kModelStateNames[] = {"shadow", "active", "retired"};
+
+// A newer fraud service may send a value that this version does not have.
+std::string enum_name(EnumNames names, int value) {
+  const auto index = static_cast<size_t>(value) - 1;
+  return std::string(index < names.size() ? names[index] : "unknown");
+}
+
+template <class Enum>
+std::optional<Enum> enum_value(EnumNames names, std::string_view name) {
+  const auto found = std::ranges::find(names, name);
+  if (found == names.end()) return std::nullopt;
+  return static_cast<Enum>(found - names.begin() + 1);
+}
+
+json::Value null_if_empty(const std::string& text) {
+  return text.empty() ? json::Value() : json::Value(text);
+}
+
+json::Object scoring_json(const contracts::fraud::Scoring& scoring) {
+  json::Array contributions;
+  for (const auto& contribution : scoring.contributions()) {
+    contributions.push_back(
+        json::Object{{"code", contribution.code()}, {"weight", contribution.weight()}});
+  }
+  return {{"scorer", scoring.by_list() ? "list" : (scoring.by_model() ? "model" : "rules")},
+          {"version", scoring.version()},
+          {"score", scoring.score()},
+          {"verdict", enum_name(kVerdictNames, scoring.verdict())},
+          {"contributions", std::move(contributions)}};
+}
 
 using learning::DataFile;
 
@@ -57,6 +95,84 @@ absl::StatusOr<contracts::fraud::Label> parse_label_row(const DataFile::Row& row
 }
 
 }  // namespace
+
+json::Object assessment_json(const contracts::fraud::Assessment& assessment) {
+  json::Array subjects;
+  for (const int subject : assessment.subjects())
+    subjects.emplace_back(enum_name(kSubjectNames, subject));
+  json::Object object{{"active", scoring_json(assessment.active())},
+                      {"shadow", nullptr},
+                      {"subjects", std::move(subjects)}};
+  if (assessment.has_shadow()) object["shadow"] = scoring_json(assessment.shadow());
+  return object;
+}
+
+json::Object label_json(const contracts::fraud::Label& label) {
+  return {{"order_id", label.order_id()},
+          {"label", label.fraud() ? "fraud" : "genuine"},
+          {"source", enum_name(kLabelSourceNames, label.source())},
+          {"known_at", base::format_rfc3339(label.known_at_ms())},
+          {"recorded_by", label.recorded_by()},
+          {"recorded_at", base::format_rfc3339(label.recorded_at_ms())},
+          {"damage", null_if_empty(label.damage())}};
+}
+
+json::Object list_entry_json(const contracts::fraud::ListEntry& entry) {
+  return {{"id", entry.id()},
+          {"list", enum_name(kListNames, entry.list())},
+          {"subject", enum_name(kSubjectNames, entry.subject())},
+          {"order_id", null_if_empty(entry.order_id())},
+          {"note", entry.note()},
+          {"created_by", entry.created_by()},
+          {"created_at", base::format_rfc3339(entry.created_at_ms())},
+          {"expires_at", base::format_rfc3339(entry.expires_at_ms())},
+          {"key_replaced", entry.key_replaced()},
+          {"damage", null_if_empty(entry.damage())}};
+}
+
+json::Object model_json(const contracts::fraud::ModelSummary& model) {
+  json::Value trained_on;
+  if (model.error().empty()) {
+    trained_on = json::Object{{"orders", model.trained_orders()},
+                              {"frauds", model.trained_frauds()},
+                              {"until", base::format_rfc3339(model.trained_until_ms())}};
+  }
+  return {{"version", model.version()},
+          {"state", enum_name(kModelStateNames, model.state())},
+          {"created_by", model.created_by()},
+          {"created_at", base::format_rfc3339(model.created_at_ms())},
+          {"state_changed_at", base::format_rfc3339(model.state_changed_at_ms())},
+          {"trained_on", std::move(trained_on)},
+          {"error", null_if_empty(model.error())}};
+}
+
+json::Object promotion_json(const std::string& version,
+                            const contracts::fraud::PromoteModelReply& reply) {
+  return {{"version", version},
+          {"previous_version", null_if_empty(reply.previous_version())},
+          {"comparison", null_if_empty(reply.comparison())}};
+}
+
+json::Object demotion_json(const contracts::fraud::DemoteModelReply& reply) {
+  return {{"previous_version", null_if_empty(reply.previous_version())}};
+}
+
+std::optional<bool> parse_is_fraud(std::string_view name) {
+  if (name != "fraud" && name != "genuine") return std::nullopt;
+  return name == "fraud";
+}
+
+std::optional<contracts::fraud::LabelSource> parse_label_source(std::string_view name) {
+  return enum_value<contracts::fraud::LabelSource>(kLabelSourceNames, name);
+}
+
+std::optional<contracts::fraud::ListKind> parse_list_kind(std::string_view name) {
+  return enum_value<contracts::fraud::ListKind>(kListNames, name);
+}
+
+std::optional<contracts::fraud::Subject> parse_subject(std::string_view name) {
+  return enum_value<contracts::fraud::Subject>(kSubjectNames, name);
+}
 
 absl::StatusOr<LabelFile> parse_label_file(std::string contents) {
   catalogue::DecodedText decoded = catalogue::decode_text(std::move(contents));

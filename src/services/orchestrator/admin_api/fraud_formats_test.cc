@@ -1,4 +1,4 @@
-#include "orchestrator/admin_api/fraud/label_file.h"
+#include "orchestrator/admin_api/fraud_formats.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

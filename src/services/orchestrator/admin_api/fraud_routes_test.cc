@@ -1,4 +1,4 @@
-#include "orchestrator/admin_api/fraud/fraud_routes.h"
+#include "orchestrator/admin_api/fraud_routes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -140,6 +140,19 @@ TEST_F(FraudRoutesTest, ListEntryNeedsExpiryAndAcceptsValueOnlyToBlockEmailOrNet
               HasSubstr("\"/days\""));
   EXPECT_THAT(admin("POST", "fraud/lists/block/card", R"({"days":1})").body,
               HasSubstr("\"/order_id\""));
+}
+
+TEST_F(FraudRoutesTest, PromotionNamesBothVersions) {
+  platform_->services.set([](Handlers& handlers) {
+    handlers.promote_model = [](rpc::ServerCall&, const auto&) {
+      contracts::fraud::PromoteModelReply reply;
+      reply.set_previous_version("m1");
+      return reply;
+    };
+  });
+  const http::Response promoted = admin("POST", "fraud/models/m2/promote");
+  EXPECT_EQ(promoted.status, 200);
+  EXPECT_EQ(promoted.body, R"({"version":"m2","previous_version":"m1","comparison":null})");
 }
 
 TEST_F(FraudRoutesTest, RefusedPromotionReturnsTheReason) {

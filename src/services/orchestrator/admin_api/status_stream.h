@@ -6,9 +6,12 @@
 #include <set>
 #include <string>
 
+#include "api/call.h"
 #include "base/concurrency/periodic_task.h"
-#include "http/router.h"
-#include "orchestrator/route_context.h"
+#include "failure_policy/failure_policy.h"
+#include "operators/access.h"
+#include "orchestrator/health/cluster_monitor.h"
+#include "ordering_routes/checkout_stats.h"
 #include "process/readiness.h"
 
 namespace bookstore::orchestrator {
@@ -29,14 +32,25 @@ class StatusStream {
   static constexpr base::DurationMs kIdlePollIntervalMs = 2'000;
   static constexpr base::DurationMs kHistoryMs = 300'000;
 
-  // The arguments must outlive this object, which must outlive the HTTP server.
-  StatusStream(const RouteContext& context, const process::Readiness& readiness);
+  struct Sources {
+    postgres::Pool& pool;
+    executor_client::Client& executor;
+    LeaderHistory& leaders;
+    ordering_routes::CheckoutStats& checkout_stats;
+    const failure_policy::ActivePolicy& policies;
+    const process::Readiness& readiness;
+    const operators::Access* operator_access;  // Null if the admin routes are disabled.
+    const base::Clock& clock;
+  };
+
+  // The sources must outlive this object, which must outlive the HTTP server.
+  explicit StatusStream(const Sources& sources);
   ~StatusStream();
   StatusStream(const StatusStream&) = delete;
   StatusStream& operator=(const StatusStream&) = delete;
 
-  // Adds `exchange` as a viewer. Responds with 503 after stop() or if there are already 50 viewers.
-  void stream(const std::shared_ptr<http::Exchange>& exchange);
+  // Adds `exchange` as a viewer. Returns `overloaded` after stop() or if there are 50 viewers.
+  api::DeferredResult stream(const std::shared_ptr<http::Exchange>& exchange);
   // Ends all streams and rejects new ones. Called when the process drains.
   void stop();
   size_t viewers() const;
@@ -54,8 +68,7 @@ class StatusStream {
   std::string history();
   void remove_viewer(const http::Exchange* exchange);
 
-  const RouteContext& context_;
-  const process::Readiness& readiness_;
+  const Sources sources_;
   base::SteadyMs next_second_ms_ = 0;  // When the next `second` event is due. Used only by task_.
   std::string signature_;              // status_signature() of the last sample. Used only by task_.
   mutable std::mutex mutex_;           // Guards the members below, except task_.
@@ -64,5 +77,13 @@ class StatusStream {
   bool idle_ = false;  // True while task_ waits for the first viewer.
   base::PeriodicTask task_;
 };
+
+// Adds the routes for the executor cluster's status, its leader changes and the stream. The
+// arguments must outlive the server.
+void add_cluster_routes(api::Routes& routes, executor_client::Client& executor,
+                        const LeaderHistory& leaders, StatusStream& status_stream);
+
+// Returns the schema LeaderChange. Exposed for tests.
+json::Object leader_json(const LeaderHistory::Change& change);
 
 }  // namespace bookstore::orchestrator

@@ -39,7 +39,7 @@ class StatusStreamTest : public ApiTest {
 TEST_F(StatusStreamTest, StreamEndsWhenItsTokenIsRevoked) {
   const auto viewer = open_stream();
   ASSERT_EQ(viewer->response().status, 200);
-  platform_->backends.context.operator_access->authenticator().set_tokens({});
+  platform_->backends.operator_access->authenticator().set_tokens({});
   EXPECT_TRUE(viewer->finished());
 }
 

@@ -11,7 +11,7 @@
 #include "base/deadline.h"
 #include "base/health_issue.h"
 #include "executor_client/client.h"
-#include "orchestrator/admin_api/leader_history.h"
+#include "orchestrator/health/cluster_monitor.h"
 #include "process/readiness.h"
 #include "rpc/client.h"
 #include "rpc/health.h"

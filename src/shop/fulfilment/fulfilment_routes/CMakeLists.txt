@@ -1,7 +1,8 @@
 # The HTTP routes and the workers of paid orders.
 bookstore_library(NAME fulfilment_routes LAYER 7
-  HDRS refund_worker.h routes.h
-  SRCS fulfilment_routes.cc packing_routes.cc paid_order_routes.cc refund_worker.cc sandbox_route.cc
+  HDRS mail.h outbox_routes.h refund_worker.h routes.h
+  SRCS fulfilment_routes.cc mail.cc outbox_routes.cc packing_routes.cc paid_order_routes.cc refund_worker.cc
+       sandbox_route.cc
   DEPS api base checkout_core contracts crypto documents documents_core failure_policy fulfilment fulfilment_core
-       ordering_routes postgres rpc shop_core telemetry
+       keys ordering_routes outbox outbox_core postgres process rpc shop_core telemetry
   EXTERNAL absl)

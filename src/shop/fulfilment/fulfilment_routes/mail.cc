@@ -1,11 +1,13 @@
-#include "orchestrator/admin_api/outbox/mail_options.h"
+#include "fulfilment_routes/mail.h"
 
+#include "api/call.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "documents/documents.h"
+#include "fulfilment/store.h"
 #include "keys/platform_key.h"
-#include "outbox/mime.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
 
 absl::StatusOr<MailOptions> read_mail_options(const process::Options& values) {
   const std::string listen = values.text("listen");
@@ -40,4 +42,33 @@ absl::StatusOr<MailOptions> read_mail_options(const process::Options& values) {
   return mail;
 }
 
-}  // namespace bookstore::orchestrator
+absl::StatusOr<outbox::Mail> Mailer::compose(postgres::Pool& pool, const outbox::Message& message,
+                                             OrderLink link) const {
+  const auto kind = documents::mail_kind_from_text(message.kind);
+  // A newer version may have queued it during an upgrade.
+  if (!kind) return absl::UnavailableError("unknown kind of e-mail");
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const fulfilment::Record record,
+      fulfilment::read_record(pool, message.order_id,
+                              base::Deadline::after(pool.clock(), api::kCommandTimeoutMs)));
+  if (record.anonymised) return absl::NotFoundError("the order was erased");
+  documents::Shop sender = shop();
+  if (sender.url.empty()) sender.url = options.local_url;
+  std::string detail = message.reference;
+  if (kind == documents::MailKind::kOrderLink) {
+    detail = sender.url + "/orders#link=" +
+             (link == OrderLink::kValid
+                  ? customer_tokens.issue_link(message.order_id, pool.clock().wall_ms())
+                  : "REDACTED");
+  }
+  auto mail = documents::render_mail(sender, *kind, record, detail);
+  if (!mail.ok()) return absl::InvalidArgumentError(mail.status().message());
+  return outbox::Mail{.from_name = sender.name,
+                      .from = options.from.empty() ? sender.settings->seller.email : options.from,
+                      .to = record.customer.email,
+                      .subject = std::move(mail->subject),
+                      .text = std::move(mail->text),
+                      .html = std::move(mail->html)};
+}
+
+}  // namespace bookstore::fulfilment_routes

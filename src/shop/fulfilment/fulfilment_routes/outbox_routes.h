@@ -1,15 +1,15 @@
 #pragma once
 
-#include "orchestrator/admin_api/admin_router.h"
+#include "api/call.h"
+#include "fulfilment_routes/mail.h"
+#include "keys/platform_key.h"
 
-// The admin routes of the outbox (docs/integrations.md). `context` must outlive the server.
-namespace bookstore::orchestrator {
+namespace bookstore::fulfilment_routes {
 
-// GET /admin/v1/changes
-void add_change_feed_route(AdminRouter& router, const RouteContext& context);
-// /admin/v1/messages: lists, shows and retries e-mails and webhook deliveries.
-void add_message_routes(AdminRouter& router, const RouteContext& context);
-// /admin/v1/webhooks: lists, creates and deletes endpoints.
-void add_webhook_endpoint_routes(AdminRouter& router, const RouteContext& context);
+// Adds the admin routes of the change feed, the messages and the webhook endpoints
+// (docs/integrations.md). `platform_key` encrypts the endpoints' secrets and must outlive the
+// server.
+void add_outbox_routes(api::Routes& routes, const Mailer& mailer,
+                       const keys::KeyRing& platform_key);
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::fulfilment_routes

@@ -36,17 +36,16 @@ class OutboxRoutes : public ApiTest {
 
 TEST_F(OutboxRoutes, FeedContinuesFromCursorAndRefusesUnknownOne) {
   complete_order();
-  const std::string cursor = text_of(admin(200, "GET", "/changes?after=latest").at("cursor"));
+  const std::string cursor = text_of(admin(200, "GET", "/changes?cursor=latest").at("next_cursor"));
   const std::string second = complete_order();
   EXPECT_EQ(admin(200, "GET", "/changes?limit=1").at("has_more"), true);
-  const json::Array changes =
-      admin(200, "GET", "/changes?after=" + cursor).at("changes").as_array();
+  const json::Array changes = admin(200, "GET", "/changes?cursor=" + cursor).at("items").as_array();
   ASSERT_EQ(changes.size(), 1u);
   EXPECT_EQ(text_of(changes[0].at("data").at("order_id")), second);
-  admin(410, "GET", "/changes?after=1.chg_" + std::string(32, '0'));
+  admin(410, "GET", "/changes?cursor=1.chg_" + std::string(32, '0'));
   for (const std::string& invalid :
        std::vector<std::string>{"1", "-1", "1.chg_", "0" + cursor, cursor + "0"})
-    admin(400, "GET", "/changes?after=" + invalid);
+    admin(400, "GET", "/changes?cursor=" + invalid);
 }
 
 TEST_F(OutboxRoutes, KeptMailIsReadableUntilItsOrderIsErased) {
@@ -55,7 +54,7 @@ TEST_F(OutboxRoutes, KeptMailIsReadableUntilItsOrderIsErased) {
   EXPECT_EQ(admin(200, "GET", "/messages?status=kept&limit=1").at("next_cursor"), "2");
   for (const std::string& query :
        std::vector<std::string>{"cursor=2&channel=email", "order_id=" + id})
-    EXPECT_EQ(admin(200, "GET", "/messages?" + query).at("messages").as_array().size(), 1u);
+    EXPECT_EQ(admin(200, "GET", "/messages?" + query).at("items").as_array().size(), 1u);
   const json::Object mail = admin(200, "GET", "/messages/1");
   EXPECT_EQ(mail.at("to"), "ada@example.org");
   EXPECT_THAT(text_of(mail.at("html")), testing::HasSubstr("Dune"));
@@ -89,7 +88,7 @@ TEST_F(OutboxRoutes, EndpointIsValidatedAndShowsItsSecretOnce) {
   const json::Object created = admin(201, "POST", "/webhooks", valid);
   EXPECT_THAT(text_of(created.at("secret")), testing::StartsWith("whsec_"));
   admin(409, "POST", "/webhooks", valid);
-  EXPECT_FALSE(admin(200, "GET", "/webhooks").at("webhooks").at(0).as_object().contains("secret"));
+  EXPECT_FALSE(admin(200, "GET", "/webhooks").at("items").at(0).as_object().contains("secret"));
   admin(204, "DELETE", "/webhooks/" + json::write(created.at("id")));
   admin(404, "DELETE", "/webhooks/" + json::write(created.at("id")));
 }

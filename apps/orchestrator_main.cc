@@ -10,18 +10,12 @@
 #include "covers/public_address.h"
 #include "http/server.h"
 #include "keys/platform_key.h"
-#include "orchestrator/admin_api/import_route.h"
-#include "orchestrator/admin_api/outbox/mail_composer.h"
 #include "orchestrator/backends.h"
+#include "orchestrator/gateway/base_path.h"
 #include "orchestrator/health/cluster_monitor.h"
 #include "orchestrator/health/platform_key_check.h"
-#include "orchestrator/limits/request_limits.h"
-#include "orchestrator/middleware/static_files.h"
-#include "orchestrator/routes.h"
-#include "orchestrator/shop_api/settings_watch.h"
-#include "orchestrator/storefront/base_path.h"
-#include "orchestrator/storefront/page_routes.h"
-#include "orchestrator/storefront/sitemap_routes.h"
+#include "orchestrator/static_files.h"
+#include "ordering_routes/settings_watch.h"
 #include "outbox/relay.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
@@ -60,7 +54,7 @@ int main(int argc, char** argv) {
   auto derived = orchestrator::read_options(values);
   if (!derived.ok()) return process.fail(derived.status());
   orchestrator::Options& options = *derived;
-  const auto settings = orchestrator::SettingsWatch::start(
+  const auto settings = ordering_routes::SettingsWatch::start(
       values.text("shop-settings"), options.payments.provider, process.clock());
   if (!settings.ok()) return process.fail(settings.status());
   (*settings)->add_monitoring(process.readiness(), process.metrics());
@@ -99,12 +93,12 @@ int main(int argc, char** argv) {
     if (!summary->empty())
       telemetry::log(telemetry::Level::kWarning, "samples_withdrawn", {{"reason", *summary}});
   }
-  if (const auto& access = backends.context.operator_access) {
+  if (const auto& access = backends.operator_access) {
     if (const auto status = access->start(); !status.ok()) return process.fail(status);
   }
   const process::KeyWatch token_watch([&] {
     const auto token = options.load_admin_token();
-    if (token.ok() && token->has_value()) backends.context.operator_access->set_file_token(**token);
+    if (token.ok() && token->has_value()) backends.operator_access->set_file_token(**token);
     return token.status();
   });
   process.readiness().add_warning("admin_token", [&token_watch] { return token_watch.issue(); });
@@ -117,42 +111,42 @@ int main(int argc, char** argv) {
                                   [&backends] { return backends.runner.overload_warning(); });
   process.readiness().add_warning("client addresses",
                                   [&backends] { return backends.runner.client_address_warning(); });
-  process.readiness().add_warning("breakers", [&backends] {
-    return orchestrator::forced_open_warning(*backends.context.policies);
-  });
+  process.readiness().add_warning(
+      "breakers", [&backends] { return orchestrator::forced_open_warning(backends.policies); });
   process.readiness().add_warning("retention",
                                   [&backends] { return backends.retention.pause_reason(); });
   orchestrator::ClusterMonitor monitor(backends.pool, backends.executor, process.clock());
   monitor.poll(/*with_orders=*/false);  // the cluster id must be known before the first checkout
   monitor.start();
   monitor.export_metrics(process.metrics());
-  orchestrator::DependencyProbes checks(options.dependencies(backends.context), process.readiness(),
+  orchestrator::DependencyProbes checks(backends.dependencies(), process.readiness(),
                                         process.clock());
   checks.export_metrics(process.metrics());
   const covers::Fetcher covers(backends.pool, process.clock(), {.may_connect = covers::is_public});
-  const auto compose_mail = [&backends](postgres::Pool& pool, const outbox::Message& message) {
-    return orchestrator::compose_mail(backends.context, pool, message,
-                                      orchestrator::OrderLink::kValid);
+  const auto compose_mail = [mailer = backends.mailer()](postgres::Pool& pool,
+                                                         const outbox::Message& message) {
+    return mailer.compose(pool, message, fulfilment_routes::OrderLink::kValid);
   };
   const outbox::Relay relay(*database, options.mail.smtp, compose_mail, keys, process.clock());
   relay.export_metrics(process.metrics());
   process.readiness().add_warning("mail", [&relay] { return relay.mail_issue(); });
   http::Router router;
-  orchestrator::add_routes(router, backends.context, backends.subscriptions, backends.status_stream,
-                           process.readiness());
-  const auto pages = std::make_shared<orchestrator::WebPages>();
+  orchestrator::Gateway gateway(router, backends.gateway_config(), options.limits,
+                                process.metrics());
+  gateway.serve(backends.api_routes(process.readiness(), process.metrics()));
+  const catalogue_routes::Storefront storefront = backends.storefront();
   if (!values.text("pages").empty()) {
     auto loaded = orchestrator::add_static_files(router, values.text("pages"));
     if (!loaded.ok()) return process.fail(loaded.status());
-    *pages = *std::move(loaded);
-    orchestrator::add_page_routes(router, backends.context, pages);
-    orchestrator::add_sitemap_routes(router, backends.context);
+    const auto pages = std::make_shared<const catalogue_routes::WebPages>(*std::move(loaded));
+    api::Routes page_routes;
+    catalogue_routes::add_page_routes(page_routes, storefront, pages);
+    gateway.serve(page_routes);
+    catalogue_routes::add_error_pages(router, storefront, pages);
   }
-  orchestrator::add_request_limits(router, backends.context, process.metrics());
-  orchestrator::add_error_pages(router, backends.context, pages);
   orchestrator::add_base_path(router, options.site.url.base_path);
   http::Server::Config server_config = options.server_config();
-  server_config.body_limit_override = orchestrator::import_body_rule(backends.context);
+  server_config.body_limit_override = gateway.body_limits();
   http::Server server(std::move(server_config), router, process.clock(), process.random(),
                       &process.metrics());
   const auto port = server.start();

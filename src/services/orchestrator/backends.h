@@ -2,21 +2,28 @@
 
 #include <memory>
 
+#include "catalogue/search/facet_counts.h"
+#include "catalogue/store.h"
+#include "catalogue_routes/storefront.h"
+#include "checkout/idempotency/hmac_keys.h"
 #include "checkout/runner.h"
-#include "orchestrator/admin_api/fulfilment/refund_worker.h"
+#include "fulfilment_routes/refund_worker.h"
 #include "orchestrator/admin_api/status_stream.h"
+#include "orchestrator/gateway/gateway.h"
+#include "orchestrator/health/cluster_monitor.h"
+#include "orchestrator/health/dependency_probes.h"
 #include "orchestrator/options.h"
-#include "orchestrator/orders_api/order_change_listener.h"
-#include "orchestrator/orders_api/subscription_registry.h"
-#include "orchestrator/route_context.h"
+#include "ordering_routes/checkout_stats.h"
+#include "ordering_routes/subscriptions.h"
+#include "orders/forced_breakers.h"
 #include "orders/history.h"
 #include "telemetry/metrics.h"
 
 namespace bookstore::orchestrator {
 
 // Owns the pools, stores, clients and background tasks behind the routes of one orchestrator (HTTP
-// API) process. Created by main() and by tests. route_context.h describes the members that handlers
-// use.
+// API) process. Created by main() and by tests. Each feature receives only the members that it
+// uses.
 //
 // The member order matters: later members use earlier ones, which are destroyed last.
 struct Backends {
@@ -26,12 +33,32 @@ struct Backends {
   Backends(const Options& options, const keys::KeyRing& platform_key,
            const std::optional<crypto::Secret>& admin_token, const process::Readiness& readiness,
            const base::Clock& clock, base::Random& random, telemetry::Registry& metrics);
+
+  // The results of these refer to this object.
+
+  // Returns the routes of all features, without the web pages. Call it once, because some routes
+  // register metrics.
+  api::Routes api_routes(const process::Readiness& readiness, telemetry::Registry& metrics);
+  Gateway::Config gateway_config();
+  catalogue_routes::Storefront storefront() const;
+  fulfilment_routes::Mailer mailer() const;
+  // Returns the services that /readyz probes, and whether each is required.
+  std::vector<DependencyProbes::Service> dependencies();
+
   // Ends all long polls and event streams. Call it before the HTTP server drains.
   void stop_subscriptions();
   // Registers the metrics that are read from the members. `metrics` must not be rendered after this
   // object is destroyed.
   void export_metrics(telemetry::Registry& metrics);
 
+  const Options options;
+  const base::Clock& clock;
+  const keys::KeyRing& platform_key;
+  const checkout::HmacKeys keys;
+  const keys::CustomerTokens customer_tokens;
+  // Operators' tokens and the audit log. Null disables the admin routes.
+  const std::unique_ptr<operators::Access> operator_access;
+  failure_policy::ActivePolicy& policies = failure_policy::ActivePolicy::of_process();
   // Database connections: general, for keyword searches, for other catalogue reads, and for quotes.
   postgres::Pool pool, search_pool, catalogue_pool, quote_pool;
   orders::ForcedBreakers forced_breakers;
@@ -44,16 +71,14 @@ struct Backends {
   rpc::Client verification, fraud, suggestions, payment;
   executor_client::Client executor;
   checkout::Runner runner;
-  CheckoutStats checkout_stats;
+  ordering_routes::CheckoutStats checkout_stats;
   LeaderHistory leaders;
-  const checkout::HmacKeys keys;
-  const keys::CustomerTokens customer_tokens;
-  const RouteContext context;
-  RetentionWorker retention;
-  RefundWorker refunds;
+  const std::shared_ptr<catalogue::FacetCounter> facet_counter;
+  ordering_routes::RetentionWorker retention;
+  fulfilment_routes::RefundWorker refunds;
   StatusStream status_stream;
-  SubscriptionRegistry subscriptions;
-  OrderChangeListener order_changes;
+  ordering_routes::SubscriptionRegistry subscriptions;
+  ordering_routes::OrderChangeListener order_changes;
 };
 
 }  // namespace bookstore::orchestrator

@@ -35,18 +35,6 @@ void collect_peer(telemetry::Registry& metrics, const std::string& name,
       })));
 }
 
-void export_webhook(telemetry::Registry& metrics, const WebhookCounts& counts) {
-  const auto add = [&metrics](const char* result, const std::atomic<uint64_t>& count) {
-    metrics.export_counter("bookstore_stripe_webhook_events_total",
-                           "Calls of Stripe's webhook by result.", {{"result", result}},
-                           [&count] { return count.load(); });
-  };
-  add("accepted", counts.accepted);
-  add("ignored", counts.ignored);
-  add("invalid_signature", counts.invalid_signature);
-  add("failed", counts.failed);
-}
-
 void export_client(telemetry::Registry& metrics, const rpc::Client& client) {
   rpc::export_instances(metrics, client);
   metrics.on_collect([&metrics, &client] {
@@ -97,8 +85,7 @@ void Backends::export_metrics(telemetry::Registry& metrics) {
   export_pool(metrics, "quote", quote_threads);
   export_executor(metrics, executor);
   retention.export_metrics(metrics);
-  if (context.payments.stripe_webhook_secrets) export_webhook(metrics, *context.webhook_counts);
-  if (const operators::Access* const access = context.operator_access.get()) {
+  if (const operators::Access* const access = operator_access.get()) {
     metrics.export_gauge("bookstore_audit_entries_pending",
                          "Audit log entries that are not yet stored in the database.", {},
                          [access] { return static_cast<double>(access->pending_entries()); });

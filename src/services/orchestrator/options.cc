@@ -26,10 +26,10 @@ absl::StatusOr<Site> read_site(const process::Options& values) {
 absl::StatusOr<Options> read_options(const process::Options& values) {
   Options options{.values = values,
                   .limits = LimitOptions(values),
-                  .retention = read_retention_options(values)};
+                  .retention = ordering_routes::read_retention_options(values)};
   BOOKSTORE_RETURN_IF_ERROR(options.limits.finalize());
   BOOKSTORE_ASSIGN_OR_RETURN(options.payments, read_payment_options(values));
-  BOOKSTORE_ASSIGN_OR_RETURN(options.mail, read_mail_options(values));
+  BOOKSTORE_ASSIGN_OR_RETURN(options.mail, fulfilment_routes::read_mail_options(values));
   BOOKSTORE_ASSIGN_OR_RETURN(options.site, read_site(values));
   const std::string proxies = values.text("trusted-proxies");
   options.trusted_proxies = http::TrustedProxies::parse(proxies == "none" ? "" : proxies).value();
@@ -64,37 +64,6 @@ absl::StatusOr<std::optional<crypto::Secret>> Options::load_admin_token() const 
   if (file.empty()) return std::optional<crypto::Secret>();
   BOOKSTORE_ASSIGN_OR_RETURN(crypto::Secret token, keys::load_key_file(file));
   return std::optional(std::move(token));
-}
-
-std::vector<DependencyProbes::Service> Options::dependencies(const RouteContext& context) const {
-  std::vector<DependencyProbes::Service> services = {
-      {"verification", nullptr, true},
-      {"payment", nullptr, true},
-      {"executor",
-       [&context] {
-         std::vector<rpc::Client::Peer> members;
-         for (const std::string& address : context.executor.addresses())
-           members.push_back({"executor", address});
-         return members;
-       },
-       true,
-       [&context](auto deadline) {
-         return executor_issue(context.executor, context.leaders, deadline);
-       }},
-      {"fraud", nullptr, false, nullptr,
-       [&context] {
-         return context.policies->current()->fraud_fallback ==
-                failure_policy::FraudFallback::kRefuse;
-       }},
-      {"suggestions", nullptr, false}};
-  for (const rpc::Client* client : context.services) {
-    for (DependencyProbes::Service& service : services) {
-      if (service.name != client->peer()) continue;
-      service.peers = [client] { return client->peers(); };
-      service.extra_check = [client](auto) { return breaker_issue(*client); };
-    }
-  }
-  return services;
 }
 
 }  // namespace bookstore::orchestrator

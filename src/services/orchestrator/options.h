@@ -1,23 +1,32 @@
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "checkout/runner.h"
+#include "documents/templates.h"
+#include "fulfilment_routes/mail.h"
 #include "http/cross_origin.h"
+#include "http/public_url.h"
 #include "http/server.h"
 #include "http/trusted_proxies.h"
-#include "orchestrator/health/dependency_probes.h"
-#include "orchestrator/limits/limit_options.h"
-#include "orchestrator/payments_api/payment_options.h"
-#include "orchestrator/retention_worker.h"
-#include "orchestrator/route_context.h"
+#include "orchestrator/gateway/limit_options.h"
+#include "orchestrator/payment_options.h"
+#include "ordering_routes/retention_worker.h"
 #include "process/options.h"
 
 namespace bookstore::orchestrator {
+
+// The shop's identity: the options --shop-name, --public-url and --templates.
+struct Site {
+  std::string name = "Bookstore";
+  http::PublicUrl url;  // The origin is empty if the option is not set.
+  // Of the e-mails and printable documents. Never null.
+  std::shared_ptr<const documents::Templates> templates = documents::Templates::built_in();
+};
 
 // The options of the orchestrator (the HTTP API process), and what read_options() derives from
 // them.
@@ -28,19 +37,15 @@ struct Options {
   Site site;
   LimitOptions limits;
   PaymentOptions payments;
-  MailOptions mail;
+  fulfilment_routes::MailOptions mail;
   checkout::Runner::Config runner;
-  RetentionOptions retention;
+  ordering_routes::RetentionOptions retention;
 
   http::Server::Config server_config() const;
 
   // Loads the admin token. Returns nullopt if --admin-token-file is not set, and an error if the
   // file is unreadable or invalid.
   absl::StatusOr<std::optional<crypto::Secret>> load_admin_token() const;
-
-  // Returns the services that /readyz probes, and whether each is required. The result refers to
-  // `context`.
-  std::vector<DependencyProbes::Service> dependencies(const RouteContext& context) const;
 };
 
 // Reads the files that `values` name and derives the dependent values. The order lease, during

@@ -41,8 +41,8 @@ TEST(Options, DefaultCorsAllowsNoOtherOrigin) {
 
 TEST(Options, FraudAndSuggestionsAreOptionalDependencies) {
   const base::SystemClock clock;
-  const Platform platform(kNoDatabase, clock);
-  for (const auto& service : Options().dependencies(platform.backends.context)) {
+  Platform platform(kNoDatabase, clock);
+  for (const auto& service : platform.backends.dependencies()) {
     EXPECT_EQ(service.required, service.name != "fraud" && service.name != "suggestions")
         << service.name;
   }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,8 +13,6 @@
 #include "http/server.h"
 #include "json/json.h"
 #include "orchestrator/backends.h"
-#include "orchestrator/limits/request_limits.h"
-#include "orchestrator/routes.h"
 #include "tests/fakes/checkout/fake_services.h"
 #include "tests/fakes/orchestrator/fake_exchange.h"
 
@@ -33,6 +32,34 @@ inline shop::Settings free_delivery_settings() {
           .tax_rates = {{.country = "*", .rate_basis_points = 700}}};
 }
 
+// Returns the problem code of `response`, or "no code" if it has none.
+inline std::string code(const http::Response& response) {
+  const auto body = json::parse(response.body);
+  if (!body.ok() || !body->is_object() || !body->as_object().contains("code")) return "no code";
+  return std::string(body->at("code").as_string());
+}
+
+// Fails the running test if a route responds with a problem or a status that it does not declare.
+class DeclarationCheck final : public http::ForwardingExchange {
+ public:
+  DeclarationCheck(const api::Route& route, std::shared_ptr<http::Exchange> exchange)
+      : ForwardingExchange(std::move(exchange)), route_(route) {}
+
+  void respond(http::Response response) override {
+    if (response.headers.get("Content-Type") == "application/problem+json") {
+      EXPECT_EQ(std::ranges::count(route_.all_problems(), code(response)), 1)
+          << route_.method << " " << route_.path << " does not declare " << code(response);
+    } else {
+      EXPECT_EQ(std::ranges::count(route_.responses, response.status, &api::Response::status), 1)
+          << route_.method << " " << route_.path << " does not declare " << response.status;
+    }
+    ForwardingExchange::respond(std::move(response));
+  }
+
+ private:
+  const api::Route& route_;
+};
+
 // A complete in-process orchestrator for tests, with all routes and backends. The other services
 // are replaced by checkout::FakeServices.
 struct Platform {
@@ -48,8 +75,15 @@ struct Platform {
                      : std::optional(crypto::Secret(std::string(32, 't'))),
                  readiness, clock, random, metrics) {
     backends.export_metrics(metrics);
-    add_routes(router, backends.context, backends.subscriptions, backends.status_stream, readiness);
-    add_request_limits(router, backends.context, metrics);
+    gateway.serve(routes);
+    router.wrap_handlers([this](const http::Route& served, http::Handler handler) -> http::Handler {
+      const auto entry = std::ranges::find_if(routes.entries(), [&](const auto& candidate) {
+        return candidate.route->method == served.method && candidate.route->path == served.pattern;
+      });
+      return [route = entry->route, handler](std::shared_ptr<http::Exchange> exchange) {
+        handler(std::make_shared<DeclarationCheck>(*route, std::move(exchange)));
+      };
+    });
   }
 
   static Options options(const checkout::FakeServices& services, const std::string& conninfo,
@@ -89,7 +123,9 @@ struct Platform {
   shop::ActiveSettings settings{free_delivery_settings()};
   telemetry::Registry metrics;
   Backends backends;
+  const api::Routes routes = backends.api_routes(readiness, metrics);
   http::Router router;
+  Gateway gateway{router, backends.gateway_config(), backends.options.limits, metrics};
   std::unique_ptr<http::Server> server;
 };
 
@@ -108,13 +144,6 @@ inline std::string sign_in(const http::Router& router, const std::string& bearer
   EXPECT_EQ(response.status, 204);
   const std::string_view cookie = response.headers.get("Set-Cookie");
   return std::string(cookie.substr(0, cookie.find(';')));
-}
-
-// Returns the problem code of `response`, or "no code" if it has none.
-inline std::string code(const http::Response& response) {
-  const auto body = json::parse(response.body);
-  if (!body.ok() || !body->is_object() || !body->as_object().contains("code")) return "no code";
-  return std::string(body->at("code").as_string());
 }
 
 }  // namespace bookstore::orchestrator

@@ -5,12 +5,12 @@
 
 #include <set>
 
+#include "api/problem_kinds.h"
 #include "catalogue/book_names.h"
+#include "catalogue_routes/book_json.h"
 #include "checkout/api/response.h"
 #include "executor_client/cluster_report.h"
-#include "orchestrator/admin_api/order_json.h"
-#include "orchestrator/catalogue_api/book_json.h"
-#include "orchestrator/middleware/problems.h"
+#include "ordering_routes/order_json.h"
 #include "tests/fakes/orchestrator/platform.h"
 
 namespace bookstore::orchestrator {
@@ -20,7 +20,14 @@ using ::testing::ContainerEq;
 using ::testing::IsSupersetOf;
 
 const json::Value& document() {
-  return openapi();
+  static const json::Value served = [] {
+    const base::SystemClock clock;
+    // The document describes the admin routes even if they are disabled.
+    const Platform platform(kNoDatabase, clock, Platform::AdminRoutes::kDisabled);
+    const auto exchange = serve(platform.router, {.method = "GET", .path = "/openapi.json"});
+    return json::parse(exchange->response().body, {.max_bytes = 1 << 20, .max_depth = 32}).value();
+  }();
+  return served;
 }
 
 const json::Object& schema(const std::string& name) {
@@ -125,7 +132,6 @@ TEST(OpenApi, ReferencesOnlyNamedComponents) {
 }
 
 TEST(OpenApi, EveryOperationListsCommonServerResponses) {
-  EXPECT_FALSE(document().as_object().contains("x-every-route"));
   visit_operations([&](const std::string& where, const json::Value& operation) {
     std::set<std::string> codes;
     for (const auto& response : operation.at("responses").as_object()) {
@@ -177,8 +183,7 @@ TEST(OpenApi, EveryProblemCodeIsDocumentedWithItsStatus) {
   std::set<std::string> ours(std::begin(http::kServerProblemCodes),
                              std::end(http::kServerProblemCodes));
   std::map<std::string, int> statuses;
-  for (const auto& kind : checkout::problem_kinds()) statuses[std::string(kind.code)] = kind.status;
-  for (const auto& kind : route_problems()) statuses[std::string(kind.code)] = kind.status;
+  for (const auto& kind : api::problem_kinds()) statuses[std::string(kind.code)] = kind.status;
   for (const auto& [code, status] : statuses) ours.insert(code);
   EXPECT_THAT(texts(schema("Problem").at("properties").at("code").at("enum")), ContainerEq(ours));
 
@@ -196,6 +201,21 @@ TEST(OpenApi, EveryProblemCodeIsDocumentedWithItsStatus) {
     }
   });
   EXPECT_THAT(described, ContainerEq(ours));
+}
+
+TEST(OpenApi, OperationFollowsFromItsDeclaration) {
+  const json::Value& operation =
+      document().at("paths").at("/admin/v1/suggestions/exclusions/{id}").at("post");
+  EXPECT_EQ(json::write(operation.at("security")), R"([{"operator":[]}])");
+  EXPECT_EQ(operation.at("x-scope"), "catalogue");
+  EXPECT_EQ(operation.at_pointer("/parameters/0/schema/$ref"), "#/components/schemas/BookId");
+  const json::Value& responses = operation.at("responses");
+  EXPECT_FALSE(responses.at("204").as_object().contains("content"));
+  EXPECT_EQ(json::write(responses.at_pointer("/403/x-problem-codes")),
+            R"(["token_wrong","scope_missing","console_header_missing"])");
+  EXPECT_EQ(responses.at_pointer("/404/description"), "There is no such book (`no_such_book`).");
+  EXPECT_EQ(responses.at_pointer("/409/description"), "5,000 books are excluded already.");
+  EXPECT_TRUE(responses.at_pointer("/503/headers").as_object().contains("Retry-After"));
 }
 
 TEST(OpenApi, OrderStatesMatchCode) {
@@ -229,10 +249,12 @@ TEST(OpenApi, OrderMatchesSchema) {
 }
 
 TEST(OpenApi, AdminOrderMatchesSchema) {
-  const json::Object shown = operator_json({}, absl::UnavailableError("unavailable"));
+  const json::Object shown =
+      ordering_routes::operator_json({}, absl::UnavailableError("unavailable"));
   EXPECT_THAT(keys(shown.at("operator")),
               ContainerEq(keys(schema("OperatorView").at("properties"))));
-  EXPECT_THAT(keys(listed_json({})), ContainerEq(keys(schema("ListedOrder").at("properties"))));
+  EXPECT_THAT(keys(ordering_routes::listed_json({})),
+              ContainerEq(keys(schema("ListedOrder").at("properties"))));
 }
 
 TEST(OpenApi, ClusterMatchesSchema) {
@@ -276,11 +298,13 @@ TEST(OpenApi, BookAndSuggestionMatchSchemas) {
   book.contributors = {{"x"}};
   book.binding = catalogue::Binding::kOther;
   book.availability = catalogue::Availability::kAvailable;
-  json::Object whole = book_json(book, 1);
+  json::Object whole = catalogue_routes::book_json(book, 1);
   whole["other_offers"] = json::Array();  // Added by the route.
   EXPECT_THAT(keys(whole), ContainerEq(keys(schema("Book").at("properties"))));
-  EXPECT_THAT(keys(offer_json(book, 1)), ContainerEq(keys(schema("Offer").at("properties"))));
-  EXPECT_THAT(keys(suggestion_json({})), ContainerEq(keys(schema("Suggestion").at("properties"))));
+  EXPECT_THAT(keys(catalogue_routes::offer_json(book, 1)),
+              ContainerEq(keys(schema("Offer").at("properties"))));
+  EXPECT_THAT(keys(catalogue_routes::suggestion_json({})),
+              ContainerEq(keys(schema("Suggestion").at("properties"))));
 }
 
 }  // namespace

@@ -96,9 +96,7 @@ TEST(DependencyProbes, ForcedOpenBreakerMakesProcessNotReady) {
   const base::SystemClock clock;
   Platform platform(kNoDatabase, clock);
   failure_policy::ActivePolicy& policies = failure_policy::ActivePolicy::of_process();
-  const Options options = Platform::options(platform.services, kNoDatabase, "", platform.settings);
-  const DependencyProbes dependencies(options.dependencies(platform.backends.context),
-                                      platform.readiness, clock);
+  const DependencyProbes dependencies(platform.backends.dependencies(), platform.readiness, clock);
   const auto ready = [&] { return platform.readiness.report().ready; };
   ASSERT_TRUE(eventually(clock, ready));
   for (const auto& [target, check] :
@@ -186,10 +184,10 @@ TEST(DependencyProbes, OpenBreakerWithProbeDueIsNotAnIssue) {
 TEST(DependencyProbes, FraudIsRequiredIfPolicyRejectsOrdersWithoutIt) {
   const base::SystemClock clock;
   Platform platform(kNoDatabase, clock);
-  auto services = Options().dependencies(platform.backends.context);
+  auto services = platform.backends.dependencies();
   std::ranges::find(services, "fraud", &DependencyProbes::Service::name)->peers =
       fixed({{"fraud", "127.0.0.1:1"}});
-  failure_policy::ActivePolicy& policies = *platform.backends.context.policies;
+  failure_policy::ActivePolicy& policies = platform.backends.policies;
   const auto before = policies.current();
   process::Readiness readiness;
   const DependencyProbes dependencies(services, readiness, clock);

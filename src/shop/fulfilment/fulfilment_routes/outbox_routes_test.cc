@@ -66,6 +66,16 @@ TEST_F(OutboxRoutes, KeptMailIsReadableUntilItsOrderIsErased) {
   EXPECT_FALSE(admin(200, "GET", "/messages/1").contains("text"));
 }
 
+TEST_F(OutboxRoutes, DamagedMessageIsListedWithItsColumn) {
+  complete_order();
+  complete_order();
+  sql("UPDATE orders.message SET created_at = 'infinity' WHERE message_id = 2");
+  const json::Array items = admin(200, "GET", "/messages").at("items").as_array();
+  ASSERT_EQ(items.size(), 2u);
+  EXPECT_THAT(text_of(items[0].at("last_error")), testing::HasSubstr("created_at"));
+  EXPECT_FALSE(items[1].as_object().contains("last_error"));
+}
+
 TEST_F(OutboxRoutes, OrderLinkIsShownOnlyInKeptMail) {
   ASSERT_TRUE(outbox::queue_order_link(TestDatabase::shared().pool(), {complete_order()},
                                        TestDatabase::shared().deadline())

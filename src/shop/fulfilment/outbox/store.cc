@@ -82,14 +82,12 @@ absl::StatusOr<postgres::Result> run_locked(postgres::Pool& pool, const Statemen
 }
 
 // Keeps a damaged row, without the unreadable field, so that an operator can retry or delete it.
+// Its `last_error` names the column.
 template <class T>
-absl::StatusOr<std::vector<T>> listed(const absl::StatusOr<postgres::Result>& rows) {
-  BOOKSTORE_RETURN_IF_ERROR(rows.status());
-  std::vector<T> values;
-  postgres::read_each(rows, [&](const postgres::Row& row) {
-    values.push_back(postgres::as<T>(row));
-  }).IgnoreError();
-  return values;
+T marked(const postgres::Row& row) {
+  T value = postgres::as<T>(row);
+  if (!row.status().ok()) value.last_error = base::str(row.status().message());
+  return value;
 }
 
 }  // namespace
@@ -102,9 +100,9 @@ absl::StatusOr<std::vector<Message>> list_messages(postgres::Pool& pool, const M
   if (!query.channel.empty()) channels = {query.channel == kChannels[0] ? 0 : 1};
   std::vector<postgres::Param> params = {statuses, channels, query.before_id, query.limit};
   if (query.order_id.empty())
-    return listed<Message>(pool.query(kListMessages, std::move(params), deadline));
+    return postgres::all_marked(pool.query(kListMessages, std::move(params), deadline), marked<Message>);
   params.emplace_back(query.order_id);
-  return listed<Message>(pool.query(kListMessagesOfOrder, std::move(params), deadline));
+  return postgres::all_marked(pool.query(kListMessagesOfOrder, std::move(params), deadline), marked<Message>);
 }
 
 absl::StatusOr<std::optional<Message>> read_message(postgres::Pool& pool, int64_t id,
@@ -130,7 +128,7 @@ absl::Status queue_order_link(postgres::Pool& pool, const ids::OrderId& order_id
 
 absl::StatusOr<std::vector<Destination>> list_endpoints(postgres::Pool& pool,
                                                         base::Deadline deadline) {
-  return listed<Destination>(pool.query(kListEndpoints, {}, deadline));
+  return postgres::all_marked(pool.query(kListEndpoints, {}, deadline), marked<Destination>);
 }
 
 absl::StatusOr<std::optional<Destination>> create_endpoint(postgres::Pool& pool,

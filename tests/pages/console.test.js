@@ -190,7 +190,7 @@ test('the order page shows the stored reasons while fraud detection is unavailab
 test('the fraud page shows why a promotion is refused and returns to the rules', async (t) => {
   const page = await visitMocked(t, '/console/fraud');
   await page.route('**/fraud/models/model-2/promote', (route) => route.fulfill({ status: 409, json: { detail: 'It has not beaten model-1.' } }));
-  await page.route('**/fraud/models/demote', (route) => route.fulfill({ status: 204 }));
+  await page.route('**/fraud/models/demote', (route) => route.fulfill({ json: { previous_version: 'model-1' } }));
   await page.getByRole('button', { name: 'Promote model-2' }).click();
   await page.getByRole('button', { name: 'Use the model' }).click();
   await page.getByText('Failed: It has not beaten model-1.').waitFor();

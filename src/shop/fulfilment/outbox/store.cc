@@ -100,9 +100,11 @@ absl::StatusOr<std::vector<Message>> list_messages(postgres::Pool& pool, const M
   if (!query.channel.empty()) channels = {query.channel == kChannels[0] ? 0 : 1};
   std::vector<postgres::Param> params = {statuses, channels, query.before_id, query.limit};
   if (query.order_id.empty())
-    return postgres::all_marked(pool.query(kListMessages, std::move(params), deadline), marked<Message>);
+    return postgres::all_marked(pool.query(kListMessages, std::move(params), deadline),
+                                marked<Message>);
   params.emplace_back(query.order_id);
-  return postgres::all_marked(pool.query(kListMessagesOfOrder, std::move(params), deadline), marked<Message>);
+  return postgres::all_marked(pool.query(kListMessagesOfOrder, std::move(params), deadline),
+                              marked<Message>);
 }
 
 absl::StatusOr<std::optional<Message>> read_message(postgres::Pool& pool, int64_t id,

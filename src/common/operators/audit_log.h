@@ -50,7 +50,7 @@ struct AuditPage {
 absl::StatusOr<AuditPage> read_audit_log(postgres::Pool& pool, const AuditFilter& filter,
                                          base::Deadline deadline);
 
-// Returns the JSON form of a page (schema AuditLog in the orchestrator's openapi.json).
+// Returns the JSON form of a page (schema AuditLog in the orchestrator's schemas.json).
 json::Object to_json(const AuditPage& page);
 
 }  // namespace bookstore::operators

@@ -136,12 +136,12 @@ api::Routes Backends::api_routes(const process::Readiness& readiness,
   ordering_routes::add_stripe_webhook_route(
       routes,
       {.runner = runner, .provider = payments.provider, .secrets = payments.stripe_webhook_secrets},
-      metrics);
+      clock, metrics);
   ordering_routes::add_personal_data_routes(routes, fraud_feature_names());
   ordering_routes::add_shop_routes(routes, storefront(), payments.stripe_publishable_key);
   ordering_routes::add_voucher_routes(routes);
   catalogue_routes::add_routes(routes, {.store = catalogue,
-                                        .facet_counter = facet_counter,
+                                        .facet_counter = *facet_counter,
                                         .search_pool = search_pool,
                                         .suggestions = suggestions});
   fulfilment_routes::add_routes(routes, refund_services(*this), payments.provider,

@@ -76,6 +76,8 @@ absl::StatusOr<PageRoute> read_route(const std::filesystem::path& folder,
                   text_of(object, "cache_control")};
   if (!route.path.starts_with('/'))
     return routes_file_error(folder, "a path does not start with /");
+  if (route.path.starts_with("/admin"))
+    return routes_file_error(folder, route.path + " is reserved for the admin API");
   if (!is_file_name(route.file))
     return routes_file_error(folder, route.path + " has an invalid file name");
   if (!is_header_text(route.content_type))

@@ -44,7 +44,7 @@ absl::StatusOr<Mail> render_mail(const Shop& shop, MailKind kind, const fulfilme
 
 // The receipt of a completed order. All functions are pure and thread-safe.
 
-// Returns the schema Receipt of openapi.json. An anonymised order has no `buyer` and no
+// Returns the schema Receipt of schemas.json. An anonymised order has no `buyer` and no
 // `shipping_address`.
 json::Object receipt_json(const Shop& shop, const fulfilment::Record& record);
 
@@ -53,7 +53,7 @@ json::Object receipt_json(const Shop& shop, const fulfilment::Record& record);
 std::string receipt_html(const Shop& shop, const fulfilment::Record& record,
                          std::string_view language = {});
 
-// Return the schemas Seller and PostalAddress of openapi.json.
+// Return the schemas Seller and PostalAddress of schemas.json.
 json::Object seller_json(const shop::Seller& seller);
 json::Object postal_address_json(const orders::ShippingAddress& recipient);
 
@@ -67,7 +67,7 @@ struct Packing {
   std::vector<std::string> damaged_ids = {};  // Of the orders that could not be read.
 };
 
-// Returns the schema PackingOrder of openapi.json for each order that has copies to ship.
+// Returns the schema PackingOrder of schemas.json for each order that has copies to ship.
 json::Array packing_json(const Packing& packing);
 
 // The next two return a printable page with the copies that are left to ship. They leave out an

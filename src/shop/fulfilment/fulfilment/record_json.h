@@ -5,7 +5,7 @@
 
 namespace bookstore::fulfilment {
 
-// Returns the admin API's Fulfilment object (openapi.json) of a completed order. It contains the
+// Returns the admin API's Fulfilment object (schemas.json) of a completed order. It contains the
 // operators' refund reasons, restocking, disputes and unmatched refunds, which are not for buyers.
 // `now_ms` determines the actions that each refund allows.
 json::Object fulfilment_json(const Record& record, base::WallMs now_ms);

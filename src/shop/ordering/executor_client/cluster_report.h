@@ -48,7 +48,7 @@ std::string leader_conflict(const std::vector<MemberStatus>& members);
 
 // Builds the report from the result of Client::status(). Performs no I/O.
 ClusterReport report_cluster(const std::vector<MemberStatus>& members);
-// Returns the report in the `Cluster` schema of openapi.json.
+// Returns the report in the `Cluster` schema of schemas.json.
 json::Object to_json(const ClusterReport& report);
 
 // Returns the addresses that appear in active members' replies but are not in `members`, sorted.

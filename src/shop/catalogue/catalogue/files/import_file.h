@@ -46,7 +46,7 @@ std::optional<std::string> read_country(std::string text);
 // Splits "COLUMN=FIELD" at the last '='. Returns nullopt if a part is empty.
 std::optional<std::pair<std::string, std::string>> read_mapping(const std::string& text);
 
-// Returns the ImportReport of openapi.json, which `bookstore import --json` also prints. Each list
+// Returns the ImportReport of schemas.json, which `bookstore import --json` also prints. Each list
 // has at most `listed_max` entries. Thread-safe.
 json::Object import_report_json(const ImportReport& report, bool dry_run, size_t listed_max);
 

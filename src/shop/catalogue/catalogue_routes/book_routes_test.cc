@@ -1,5 +1,3 @@
-#include "orchestrator/catalogue_api/book_routes.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -106,7 +104,7 @@ TEST_F(BookRoutesTest, CatalogueIsReadWithoutTheConnectionsOfOrders) {
   Backends& backends = platform_->backends;
   std::vector<postgres::Lease> leases;
   for (;;) {
-    auto lease = backends.pool.acquire(backends.context.deadline_after(500));
+    auto lease = backends.pool.acquire(base::Deadline::after(clock_, 500));
     if (!lease.ok()) break;
     leases.push_back(*std::move(lease));
   }

@@ -1,5 +1,5 @@
 // Tests how GET /v1/books?q= combines keyword and semantic results.
-#include "orchestrator/catalogue_api/book_search.h"
+#include "catalogue_routes/book_search.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,3 @@
-#include "orchestrator/admin_api/books/edit_routes.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -133,6 +131,21 @@ TEST_F(BookEditRoutesTest, DeletedBookReturns404Immediately) {
   EXPECT_EQ(admin("DELETE", "/dune").status, 204);
   EXPECT_EQ(get("/v1/books/dune").status, 404);
   EXPECT_EQ(admin("DELETE", "/dune").status, 404);
+}
+
+TEST_F(BookEditRoutesTest, PutAcceptsWhatGetReturnsBeyondTheDefaultBodyLimit) {
+  catalogue::Book large = book("large", "Tides", "Li Na");
+  large.description = std::string(8'000, '"');
+  for (int i = 0; i < 50; ++i)
+    large.other_titles.push_back(std::to_string(i) + std::string(498, '"'));
+  put({large});
+  const http::Response read = admin("GET", "/large");
+  ASSERT_GT(read.body.size(), 64u << 10);
+  const http::Request head{.method = "PUT",
+                           .path = "/admin/v1/books/large",
+                           .headers = {{"Authorization", operator_bearer()}}};
+  EXPECT_LE(read.body.size(), platform_->gateway.body_limits()(head));
+  EXPECT_EQ(send("PUT", head.path, head.headers, read.body).body, read.body);
 }
 
 }  // namespace

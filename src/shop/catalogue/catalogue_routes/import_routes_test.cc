@@ -1,8 +1,7 @@
-#include "orchestrator/admin_api/import_route.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "catalogue_routes/routes.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
@@ -82,10 +81,10 @@ TEST_F(ImportRoute, ExportReturnsCsvThatImportsWithoutChanges) {
 }
 
 TEST_F(ImportRoute, LargeBodyLimitAppliesOnlyToOperatorImports) {
-  const http::BodyLimitOverride rule = import_body_rule(platform_->backends.context);
+  const http::BodyLimitOverride rule = platform_->gateway.body_limits();
   http::Request head{
       .method = "POST", .path = kPath, .headers = {{"Authorization", operator_bearer()}}};
-  EXPECT_EQ(rule(head), kImportBytesMax);
+  EXPECT_EQ(rule(head), catalogue_routes::kImportBytesMax);
   head.path = "/v1/checkout";
   EXPECT_EQ(rule(head), 0u);
   head.path = kPath;

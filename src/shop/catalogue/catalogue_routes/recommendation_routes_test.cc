@@ -1,5 +1,3 @@
-#include "orchestrator/catalogue_api/recommendation_routes.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
-#include "orchestrator/catalogue_api/stale_cache.h"
+#include "catalogue_routes/stale_cache.h"
 
 #include <gtest/gtest.h>
 
 #include "tests/fakes/base/fake_clock.h"
-#include "tests/fakes/orchestrator/fake_exchange.h"
+#include "tests/fakes/orchestrator/platform.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -14,10 +14,11 @@ constexpr char kBookList[] =
 class StaleCacheTest : public ::testing::Test {
  protected:
   StaleCacheTest() {
-    for (const char* pattern : {"/v1/books", "/v1/books/{id}", "/v1/orders"}) {
-      router_.add("GET", pattern, [this](const auto& exchange) { exchange->respond(response_); });
+    const auto cache = catalogue_routes::stale_cache(clock_);
+    for (const char* pattern : {"/v1/books", "/v1/books/{id}"}) {
+      router_.add("GET", pattern,
+                  cache([this](const auto& exchange) { exchange->respond(response_); }));
     }
-    add_stale_cache(router_, clock_);
   }
   http::Response get(const std::string& path, const std::string& query = "") {
     http::Request request{.method = "GET", .path = path};
@@ -46,12 +47,10 @@ TEST_F(StaleCacheTest, ServesCachedPageWithAgeInsteadOf503) {
   EXPECT_EQ(get("/v1/books", "limit=1").status, 503) << "the entry has expired";
 }
 
-TEST_F(StaleCacheTest, CachesBooksButNotSearchesStockFiltersOrOrders) {
+TEST_F(StaleCacheTest, CachesBooksButNotSearchesOrStockFilters) {
   response_.body = R"({"id":"dune","available":1})";
-  const std::vector<std::pair<std::string, std::string>> requests = {{"/v1/books/dune", ""},
-                                                                     {"/v1/books", "in_stock=true"},
-                                                                     {"/v1/books", "q=sand"},
-                                                                     {"/v1/orders", ""}};
+  const std::vector<std::pair<std::string, std::string>> requests = {
+      {"/v1/books/dune", ""}, {"/v1/books", "in_stock=true"}, {"/v1/books", "q=sand"}};
   for (const auto& [path, query] : requests) EXPECT_EQ(get(path, query).status, 200);
   response_ = {503, {}, "{}"};
   for (const auto& [path, query] : requests) {
@@ -65,6 +64,14 @@ TEST_F(StaleCacheTest, CachedBookOmitsStockOfOtherOffers) {
   get("/v1/books/a");
   response_ = {503, {}, "{}"};
   EXPECT_EQ(get("/v1/books/a").body, R"({"id":"a","other_offers":[{"id":"b"}]})");
+}
+
+TEST_F(StaleCacheTest, AppliesToBooksButNotToOrdersOrOtherRoutes) {
+  const Platform platform(kNoDatabase, clock_);
+  std::vector<std::string_view> cached;
+  for (const api::Routes::Entry& entry : platform.routes.entries())
+    if (entry.wrap) cached.push_back(entry.route->path);
+  EXPECT_EQ(cached, (std::vector<std::string_view>{"/v1/books", "/v1/books/{id}"}));
 }
 
 }  // namespace

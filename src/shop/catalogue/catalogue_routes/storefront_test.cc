@@ -1,13 +1,12 @@
+#include "catalogue_routes/storefront.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <set>
 
 #include "catalogue/store.h"
-#include "orchestrator/limits/request_limits.h"
-#include "orchestrator/storefront/base_path.h"
-#include "orchestrator/storefront/page_routes.h"
-#include "orchestrator/storefront/sitemap_routes.h"
+#include "orchestrator/gateway/base_path.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
@@ -23,26 +22,25 @@ class StorefrontTest : public ApiTest {
     ApiTest::SetUp();
     if (!IsSkipped()) start({"Quill & Co", {"https://example.com", "/shop"}});
   }
-  ~StorefrontTest() override { platform_.reset(); }  // Its threads use `context_`.
-  void start(Site site, const char* database = nullptr) {
-    if (context_)
-      platform_.emplace(database ? database : TestDatabase::shared().conninfo(), clock_);
-    RouteContext& context = context_.emplace(platform_->backends.context);
-    context.site = std::move(site);
-    context.limits.rates[kBrowseRequest] = {.per_minute = 1, .burst = 1};
-    auto pages = std::make_shared<WebPages>();
+  void start(const catalogue_routes::Site& site, const char* database = nullptr) {
+    if (database != nullptr) platform_.emplace(database, clock_);
+    auto pages = std::make_shared<catalogue_routes::WebPages>();
     pages->headers = {{"Content-Security-Policy", "script-src 'self'"}};
     for (const char* pattern : {"/", "/books/{id}", "/cart", "/legal/{id}"})
       pages->templates[pattern] = "<html lang={{language}}>{{head}}<main>{{content}}</main>";
     pages->templates["/console"] = "{{name}} console at {{base}}";
     pages->messages = {{"en", {{"static.in_stock", "In stock"}}},
                        {"de", {{"static.in_stock", "Auf Lager"}}}};
-    http::Router& router = platform_->router;
-    add_page_routes(router, context, pages);
-    add_sitemap_routes(router, context);
-    add_request_limits(router, context, platform_->metrics);
-    add_error_pages(router, context, pages);
-    add_base_path(router, context.site.url.base_path);
+    const catalogue_routes::Storefront storefront{
+        .site = site, .settings = platform_->settings, .payment_provider = provider_};
+    api::Routes routes = platform_->routes;
+    add_page_routes(routes, storefront, pages);
+    LimitOptions limits;
+    limits.rates[static_cast<size_t>(api::Limit::kBrowse)] = {.per_minute = 1, .burst = 1};
+    http::Router& router = platform_->router = {};
+    Gateway(router, platform_->backends.gateway_config(), limits, platform_->metrics).serve(routes);
+    add_error_pages(router, storefront, pages);
+    add_base_path(router, site.url.base_path);
   }
   std::optional<http::Response> unknown(const char* path, const char* accept = "text/html") {
     return platform_->router.not_found_response(
@@ -62,7 +60,7 @@ class StorefrontTest : public ApiTest {
     return json::parse(between(page.body, "ld+json\">", "</script>").at(0)).value();
   }
 
-  std::optional<RouteContext> context_;
+  shop::PaymentProvider provider_ = shop::PaymentProvider::kSandbox;
 };
 
 TEST_F(StorefrontTest, BookPageDescribesTheBookAndItsOffer) {
@@ -95,7 +93,8 @@ TEST_F(StorefrontTest, BookPageDescribesTheBookAndItsOffer) {
 }
 
 TEST_F(StorefrontTest, WithStripeShopPagesAllowItsSourcesAndTheConsoleDoesNot) {
-  context_->payments.provider = shop::PaymentProvider::kStripeTest;
+  provider_ = shop::PaymentProvider::kStripeTest;
+  start({"Bookstore"});
   EXPECT_EQ(get("/cart").headers.get("Content-Security-Policy"),
             "script-src https://js.stripe.com https://*.js.stripe.com 'self'; "
             "connect-src https://api.stripe.com; "
@@ -159,7 +158,7 @@ TEST_F(StorefrontTest, UnknownPageIs404AndTrailingSlashRedirects) {
 }
 
 TEST_F(StorefrontTest, PagesLoadWithoutDatabaseAndBeyondTheRateLimit) {
-  start({}, kNoDatabase);
+  start({"Bookstore"}, kNoDatabase);
   const auto from_client = [&] {
     return serve(platform_->router,
                  {.method = "GET", .path = "/books/dune", .remote_address = "198.51.100.7"})
@@ -181,7 +180,7 @@ TEST_F(StorefrontTest, HostHeaderIsUsedOnlyWithoutPublicUrlAndNeverShared) {
   const http::Headers host = {{"Host", "other.example:81"}};
   EXPECT_THAT(get("/robots.txt", host).body,
               HasSubstr("Sitemap: https://example.com/shop/sitemap.xml\n"));
-  start({});
+  start({"Bookstore"});
   for (const char* target : {"/", "/books/dune", "/robots.txt", "/sitemap.xml"}) {
     const http::Response response = get(target, host);
     EXPECT_THAT(response.body, HasSubstr("http://other.example:81/")) << target;
@@ -227,7 +226,7 @@ TEST_F(StorefrontTest, LegalPagesFollowTheSettingsAndLanguageAndAreLinkedBelowTh
               ::testing::ElementsAre("/", "/legal/imprint", "/legal/terms"));
   const json::Value shop = json::parse(get("/v1/shop").body).value();
   EXPECT_EQ(json::write(shop.at("countries")), R"(["AT","FR"])");
-  // This route has the fixture's own context. The suite `stripe` checks it with a base path.
+  // This route has the fixture's own site. The suite `stripe` checks it with a base path.
   EXPECT_EQ(shop.at("legal_pages").at(1).at("url"), "/legal/terms");
   EXPECT_EQ(json::write(shop.at("payment")), R"({"provider":"sandbox"})");
 }

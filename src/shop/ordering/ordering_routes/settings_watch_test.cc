@@ -1,4 +1,4 @@
-#include "orchestrator/shop_api/settings_watch.h"
+#include "ordering_routes/settings_watch.h"
 
 #include <gmock/gmock.h>
 #include <unistd.h>
@@ -10,7 +10,7 @@
 #include "base/file.h"
 #include "shop/settings/settings_file.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::ordering_routes {
 namespace {
 
 namespace fs = std::filesystem;
@@ -59,4 +59,4 @@ TEST_F(SettingsWatchTest, InvalidPageKeepsTheSettingsUntilItIsCorrected) {
 }
 
 }  // namespace
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::ordering_routes

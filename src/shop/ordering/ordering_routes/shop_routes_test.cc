@@ -1,11 +1,12 @@
-#include "orchestrator/catalogue_api/country_route.h"
+#include "ordering_routes/shop_routes.h"
 
 #include <gtest/gtest.h>
 
 #include <regex>
 
 #include "json/json.h"
-#include "tests/fakes/orchestrator/fake_exchange.h"
+#include "tests/fakes/base/fake_clock.h"
+#include "tests/fakes/orchestrator/platform.h"
 #include "validation/address.h"
 #include "validation/postal_code.h"
 
@@ -13,7 +14,7 @@ namespace bookstore::orchestrator {
 namespace {
 
 json::Object country(std::string_view code) {
-  for (const json::Value& each : countries_json()) {
+  for (const json::Value& each : ordering_routes::countries_json()) {
     if (each.at("code").as_string() == code) return each.as_object();
   }
   ADD_FAILURE() << code;
@@ -50,12 +51,12 @@ TEST(Countries, PatternsAgreeWithCheckoutValidation) {
 }
 
 TEST(Countries, ResponseIsCacheable) {
-  http::Router router;
-  add_country_route(router);
-  const auto first = serve(router, {.method = "GET", .path = "/v1/countries"})->response();
+  const base::FakeClock clock;
+  const Platform platform(kNoDatabase, clock);
+  const auto first = serve(platform.router, {.method = "GET", .path = "/v1/countries"})->response();
   EXPECT_EQ(first.status, 200);
   EXPECT_EQ(first.headers.get("Cache-Control"), "public, max-age=3600");
-  EXPECT_EQ(json::parse(first.body)->at("items"), json::Value(countries_json()));
+  EXPECT_EQ(json::parse(first.body)->at("items"), json::Value(ordering_routes::countries_json()));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "orchestrator/admin_api/vouchers/voucher_routes.h"
+#include "ordering_routes/voucher_routes.h"
 
 #include <gtest/gtest.h>
 
@@ -35,7 +35,7 @@ TEST_F(VoucherRoutesTest, CreatedVoucherHasEveryFieldAndAUniqueCode) {
   sql("UPDATE catalogue.book SET isbn13 = '9780441172719'");
   const std::string body = R"({"code":"spring","amount":{"currency":"EUR","minor":500},
       "minimum":{"currency":"EUR","minor":2000},"expires_at":"2099-01-01T01:00:00+01:00",
-      "uses_max":3,"excluded_books":["0-441-17271-7","dune"]})";
+      "uses_max":3,"excluded_books":[{"id":"0-441-17271-7"},{"id":"dune"}]})";
   const http::Response created = call("POST", "", body);
   ASSERT_EQ(created.status, 201) << created.body;
   json::Object voucher = parsed(call("GET", "/1")).as_object();
@@ -65,8 +65,12 @@ TEST_F(VoucherRoutesTest, InvalidFieldIsNamedAndNothingIsStored) {
            {percent + R"("expires_at":" ")", "/expires_at"},
            {percent + R"("code":" ")", "/code"},
            {percent + R"("disabled":"yes")", "/disabled"},
-           {percent + R"("excluded_books":["dune","a\u0000"])", "/excluded_books/1"},
-           {percent + R"("excluded_books":["nowhere"])", "id or ISBN nowhere"}}) {
+           {percent + R"("excluded_books":[{"id":"dune"},{"id":"a\u0000"}])",
+            "/excluded_books/1/id"},
+           {percent + R"("excluded_books":["dune"])", "/excluded_books/0"},
+           {percent + R"("excluded_books":[{"title":"Dune"}])", "/excluded_books/0/id"},
+           {percent + R"("uses":"none")", "/uses"},
+           {percent + R"("excluded_books":[{"id":"nowhere"}])", "id or ISBN nowhere"}}) {
     const http::Response response = call("POST", "", "{" + fields + "}");
     EXPECT_EQ(response.status, 422) << fields;
     EXPECT_NE(response.body.find(expected), std::string::npos) << response.body;
@@ -76,11 +80,12 @@ TEST_F(VoucherRoutesTest, InvalidFieldIsNamedAndNothingIsStored) {
 
 TEST_F(VoucherRoutesTest, ReplaceChecksVersionAndKeepsCodeAndDeletedBooks) {
   const std::string code(
-      parsed(call("POST", "", R"({"percentage_basis_points":1000,"excluded_books":["dune"]})"))
+      parsed(
+          call("POST", "", R"({"percentage_basis_points":1000,"excluded_books":[{"id":"dune"}]})"))
           .at("code")
           .as_string());
   sql("DELETE FROM catalogue.book");
-  const std::string change = R"({"percentage_basis_points":1250,"excluded_books":["dune"]})";
+  const std::string change = R"({"percentage_basis_points":1250,"excluded_books":[{"id":"dune"}]})";
   EXPECT_EQ(call("PUT", "/1", change, "\"1\"").status, 200);
   EXPECT_EQ(call("PUT", "/1", R"({"percentage_basis_points":1})", "\"1\"").status, 412);
   EXPECT_EQ(call("PUT", "/1", R"({"percentage_basis_points":1,"code":"ANOTHER"})").status, 422);
@@ -114,6 +119,45 @@ TEST_F(VoucherRoutesTest, ListIsPagedNewestFirstAndFilteredByCode) {
   EXPECT_TRUE(last.at("next_cursor").is_null());
   EXPECT_EQ(parsed(call("GET", "?q=de-2")).at("items").as_array().size(), 1u);
   EXPECT_EQ(call("GET", "?limit=101").status, 400);
+}
+
+TEST_F(VoucherRoutesTest, PutAcceptsWhatGetReturnsAndIgnoresReadOnlyFields) {
+  sql("INSERT INTO orders.voucher (code, currency, amount_minor, minimum_minor, expires_at, "
+      "uses_max, excluded_book_ids) "
+      "VALUES ('SPRING', 'EUR', 500, 2000, '2099-01-01', 3, '{deleted,dune}')");
+  json::Object voucher = parsed(call("GET", "/1")).as_object();
+  const http::Response saved = call("PUT", "/1", json::write(voucher));
+  voucher["version"] = 2;
+  EXPECT_EQ(parsed(saved), json::Value(voucher));
+  voucher["uses"] = 3;
+  EXPECT_EQ(parsed(call("PUT", "/1", json::write(voucher))).at("uses"), 0);
+}
+
+TEST_F(VoucherRoutesTest, PutAcceptsTheLargestVoucher) {
+  std::vector<catalogue::Book> books;
+  for (size_t i = 1; i < shop::kExcludedBooksMax; ++i)
+    books.push_back(book("b" + std::to_string(i), std::string(500, '"'), "Li Na"));
+  put(books);
+  sql("INSERT INTO orders.voucher (code, percentage_basis_points, excluded_book_ids) "
+      "SELECT 'SPRING', 1, array_agg(book_id) FROM catalogue.book");
+  const std::string body = call("GET", "/1").body;
+  const http::Request head{.method = "PUT",
+                           .path = "/admin/v1/vouchers/1",
+                           .headers = {{"Authorization", operator_bearer()}}};
+  EXPECT_LE(body.size(), platform_->gateway.body_limits()(head));
+  EXPECT_EQ(call("PUT", "/1", body).status, 200);
+}
+
+TEST_F(VoucherRoutesTest, DamagedVoucherIsMarkedInTheListAndCanBeDeleted) {
+  sql("INSERT INTO orders.voucher (code, percentage_basis_points, created_at) "
+      "VALUES ('INTACT', 1, now()), ('DAMAGED', 1, 'infinity')");
+  const json::Array items = parsed(call("GET", "")).at("items").as_array();
+  ASSERT_EQ(items.size(), 2u);
+  EXPECT_EQ(items[0].at("code"), "DAMAGED");
+  EXPECT_NE(items[0].at("damage").as_string().find("created_at"), std::string::npos);
+  EXPECT_FALSE(items[1].as_object().contains("damage"));
+  EXPECT_EQ(call("GET", "/2").status, 503);
+  EXPECT_EQ(call("DELETE", "/2").status, 204);
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ constexpr api::Route kListBooks{
                          "barcode or a description of the book.",
           .example = "a whale and a captain"},
          {"mode", R"({"type": "string", "enum": ["keyword", "semantic", "hybrid"],
-         "default": "hybrid"})",
+                      "default": "hybrid"})",
           "Selects keyword search, semantic search or both. Ignored without `q`."},
          {.name = "language",
           .schema = "string",
@@ -72,8 +72,9 @@ constexpr api::Route kListBooks{
           "Returns only books that cost at most this amount, in minor units of their currency."},
          {"in_stock", R"({"type": "boolean", "default": false})",
           "If `true`, returns only books that are in stock."},
-         {"sort", R"({"type": "string", "enum": ["relevance", "title", "-title",
-         "price", "-price", "year", "-year", "newest"]})",
+         {"sort", R"({"type": "string",
+                      "enum": ["relevance", "title", "-title", "price", "-price", "year", "-year",
+                               "newest"]})",
           "The sort order of the books or search results. A leading `-` reverses it, and `newest` "
           "is an alias of `-year`. Ties are sorted by title. The default, `relevance`, puts the "
           "best match first, or without `q` sorts by title, or by volume if `series` is set."},
@@ -84,18 +85,21 @@ constexpr api::Route kListBooks{
           "The `next_cursor` of the previous page. Keep the other parameters unchanged. Unlike "
           "`page`, a cursor does not skip or repeat books when others are added or removed."},
          {"If-None-Match"}},
-    .responses =
-        {{.status = 200,
-          .description = "A page of results.",
-          .schema = "BookPage",
-          .headers = {"ETag", "Cache-Control", "Age", "Link"},
-          .links =
-              R"({"book": {"operationId": "getBook", "parameters": {"id": "$response.body#/items/0/id"},
-         "description": "Get the first book on the page."}, "similar": {"operationId": "listSimilarBooks",
-         "parameters": {"id": "$response.body#/items/0/id"}, "description": "List books similar to the first book on the page."}})"},
-         {.status = 304,
-          .description = "The resource has not changed.",
-          .headers = {"ETag", "Cache-Control"}}},
+    .responses = {{.status = 200,
+                   .description = "A page of results.",
+                   .schema = "BookPage",
+                   .headers = {"ETag", "Cache-Control", "Age", "Link"},
+                   .links =
+                       R"({
+            "book": {"operationId": "getBook",
+                     "parameters": {"id": "$response.body#/items/0/id"},
+                     "description": "Get the first book on the page."},
+            "similar": {"operationId": "listSimilarBooks",
+                        "parameters": {"id": "$response.body#/items/0/id"},
+                        "description": "List books similar to the first book on the page."}})"},
+                  {.status = 304,
+                   .description = "The resource has not changed.",
+                   .headers = {"ETag", "Cache-Control"}}},
 };
 api::DeferredResult list_books(const Services& services, api::Call& call) {
   auto read = catalogue::read_browse_request(call.request().query);

@@ -42,14 +42,21 @@ TEST(StripeSignature, AnyV1UnderAnySecretIsValidForFiveMinutes) {
 class WebhookRouteTest : public ::testing::Test {
  protected:
   WebhookRouteTest() {
-    context_.payments.provider = shop::PaymentProvider::kStripeTest;
-    context_.payments.stripe_webhook_secrets =
-        std::make_shared<const std::vector<crypto::Secret>>(signing_secrets());
-    context_.limits.rates.fill({.per_minute = 1, .burst = 1});
-    add_stripe_webhook_route(router_, context_);
-    add_request_limits(router_, context_, metrics_);
+    const auto secrets = std::make_shared<const std::vector<crypto::Secret>>(signing_secrets());
+    ordering_routes::add_stripe_webhook_route(
+        routes_, {platform_.backends.runner, shop::PaymentProvider::kStripeTest, secrets}, clock_,
+        metrics_);
+    LimitOptions limits = platform_.backends.options.limits;
+    limits.rates.fill({.per_minute = 1, .burst = 1});
+    gateway_.emplace(router_, platform_.backends.gateway_config(), limits, metrics_).serve(routes_);
   }
-  ~WebhookRouteTest() override { platform_.backends.database.stop(); }  // It uses `context_`.
+  ~WebhookRouteTest() override { platform_.backends.database.stop(); }  // It uses `metrics_`.
+
+  bool counted(const std::string& result, int events) {
+    const std::string line = "\nbookstore_stripe_webhook_events_total{result=\"" + result + "\"} " +
+                             std::to_string(events) + "\n";
+    return metrics_.render().find(line) != std::string::npos;
+  }
 
   static std::string event(const std::string& object, const std::string& livemode = "false",
                            const std::string& order_id = "ord_01J00000000000000000100000") {
@@ -71,17 +78,25 @@ class WebhookRouteTest : public ::testing::Test {
 
   const base::SystemClock clock_;
   Platform platform_{kNoDatabase, clock_};
-  RouteContext context_ = platform_.backends.context;
   telemetry::Registry metrics_;
+  api::Routes routes_;
   http::Router router_;
+  std::optional<Gateway> gateway_;
 };
 
 TEST_F(WebhookRouteTest, EventIsNotAcknowledgedUnlessItsOrderIsMarked) {
   EXPECT_EQ(status(signed_request(event("payment_intent"))), 503);
-  EXPECT_EQ(context_.webhook_counts->failed, 1);
+  EXPECT_TRUE(counted("failed", 1));
   EXPECT_EQ(code(serve(platform_.router, signed_request(event("payment_intent")))->response()),
             "no_such_webhook")
       << "the platform's own router has the sandbox";
+}
+
+TEST_F(WebhookRouteTest, ShedEventCountsAsFailed) {
+  platform_.backends.database.stop();
+  EXPECT_EQ(code(serve(router_, signed_request(event("payment_intent")))->response()),
+            "overloaded");
+  EXPECT_TRUE(counted("failed", 1));
 }
 
 TEST_F(WebhookRouteTest, OtherEventsAreIgnoredAndOnlyUnsignedCallsAreRateLimited) {
@@ -90,7 +105,7 @@ TEST_F(WebhookRouteTest, OtherEventsAreIgnoredAndOnlyUnsignedCallsAreRateLimited
   for (const std::string& body : {event("invoice"), event("payment_intent", "true"),
                                   event("payment_intent", "false", "6735"), std::string("[")})
     EXPECT_EQ(status(signed_request(body)), 204) << body;
-  EXPECT_EQ(context_.webhook_counts->ignored, 4);
+  EXPECT_TRUE(counted("ignored", 4));
 }
 
 }  // namespace

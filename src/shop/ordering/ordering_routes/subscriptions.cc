@@ -57,8 +57,7 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
   void end();
 
  protected:
-  // `owner` must outlive this object. `due_ms` is the deadline, or
-  // kNever.
+  // `owner` must outlive this object. `due_ms` is the deadline, or kNever.
   OrderSubscription(SubscriptionRegistry& owner, std::shared_ptr<http::Exchange> exchange,
                     ids::OrderId order_id, base::SteadyMs due_ms);
 

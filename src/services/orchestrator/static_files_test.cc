@@ -120,6 +120,7 @@ TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
   for (const char* outside : {"../a.html", "/etc/passwd", "a/../../b", ".hidden", "", "a/"})
     EXPECT_THAT(error_for(route("/", outside)), HasSubstr("invalid file name")) << outside;
   EXPECT_THAT(error_for(route("/", "gone.html")), HasSubstr("gone.html"));
+  EXPECT_THAT(error_for(route("/admin/x", "a.html")), HasSubstr("reserved for the admin API"));
   EXPECT_THAT(error_for(route("/", "a.html", "")), HasSubstr("/ has no cache_control"));
   EXPECT_THAT(error_for(route("/", "a.html", "a\\r\\nSet-Cookie: b")), HasSubstr("cache_control"));
   EXPECT_THAT(error_for("1"), HasSubstr("a route is not an object"));

@@ -1,5 +1,5 @@
-# Each <name>_main.cc becomes the target <name>_main and the binary bin/<name>. `bookstore` and
-# `bookstorectl` are the command-line tools; the others are the services. `apps` builds them all.
+# Each <name>_main.cc becomes the target <name>_main and the binary bin/<name>. `bookstore` is
+# the command-line program; the others are the services. `apps` builds them all.
 add_custom_target(apps)
 
 function(app name)
@@ -15,7 +15,9 @@ app(payment payment process stripe)
 app(order_executor order_executor process)
 app(orchestrator orchestrator process)
 app(bookstore cli)
-app(bookstorectl cli)
+# Scripts may still use the name of the former second program.
+add_custom_command(TARGET bookstore_main POST_BUILD
+  COMMAND "${CMAKE_COMMAND}" -E create_symlink bookstore "${CMAKE_BINARY_DIR}/bin/bookstorectl")
 
 set(programs transaction_verification fraud_detection suggestions inventory payment order_executor orchestrator)
 list(TRANSFORM programs REPLACE ".+" "$<TARGET_FILE:\\0_main>")

@@ -15,8 +15,8 @@
 #include "bench/recommend/recommend_bench.h"
 #include "bench/search/generated_catalogue.h"
 #include "bench/search/search_bench.h"
+#include "cli/command_line.h"
 #include "cli/command_summary.h"
-#include "cli/common_options.h"
 #include "platform/state/install_paths.h"
 #include "telemetry/log.h"
 

@@ -20,9 +20,8 @@ function(bookstore_install_program name folder)
     include(\"${CMAKE_SOURCE_DIR}/cmake/install_symbols.cmake\")" COMPONENT debug)
 endfunction()
 
-foreach(name IN ITEMS bookstore bookstorectl)
-  bookstore_install_program(${name} bin)
-endforeach()
+bookstore_install_program(bookstore bin)
+install(FILES "${CMAKE_BINARY_DIR}/bin/bookstorectl" DESTINATION bin COMPONENT runtime)  # a symbolic link
 foreach(name IN ITEMS orchestrator order_executor payment inventory fraud_detection
                       transaction_verification suggestions)
   bookstore_install_program(${name} libexec/bookstore)

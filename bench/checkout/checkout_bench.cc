@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "bench/checkout/checkout_report.h"
@@ -139,9 +140,11 @@ class Bench {
                                   accepted_ids_, cli::AuditMode::kIdle, {}, first_order_id));
     if (options_.check_causality || !options_.timelines.empty()) {
       BOOKSTORE_ASSIGN_OR_RETURN(
-          report_.causality, cli::check_causality({orchestrator, endpoints_.admin_token_file},
-                                                  accepted_ids_, options_.timelines, clock_,
-                                                  base::Deadline::after(clock_, kDrainTimeoutMs)));
+          report_.causality,
+          cli::check_causality({absl::StrCat("http://", orchestrator.host, ":", orchestrator.port),
+                                endpoints_.admin_token_file},
+                               accepted_ids_, options_.timelines, clock_,
+                               base::Deadline::after(clock_, kDrainTimeoutMs)));
     }
     return absl::OkStatus();
   }

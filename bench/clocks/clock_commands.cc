@@ -5,7 +5,7 @@
 #include "bench/clocks/checkers_bench.h"
 #include "bench/clocks/clock_pairs_bench.h"
 #include "bench/clocks/clocks_bench.h"
-#include "cli/common_options.h"
+#include "cli/command_line.h"
 
 namespace bookstore::bench {
 namespace {

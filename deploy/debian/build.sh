@@ -51,7 +51,7 @@ pack_programs() {
   cp "$ROOT/LICENSE" "$tree/usr/share/doc/bookstore/copyright"
   (cd "$tree" && find etc -type f -printf '/%p\n' | sort >DEBIAN/conffiles)
   # SentencePiece is loaded with dlopen(), so dpkg-shlibdeps does not find it.
-  libraries=$(library_packages "$tree"/usr/bin/* "$tree"/usr/libexec/bookstore/*)
+  libraries=$(library_packages "$tree"/usr/bin/bookstore "$tree"/usr/libexec/bookstore/*)
   pack bookstore "$VERSION" <<FIELDS
 Section: web
 Depends: $libraries, libsentencepiece0, ca-certificates, systemd

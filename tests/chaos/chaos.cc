@@ -276,7 +276,7 @@ class ChaosRun {
                        ", found ", finding.found));
     if (!options_.check_causality && options_.timelines.empty()) return absl::OkStatus();
     BOOKSTORE_ASSIGN_OR_RETURN(
-        causality_, cli::check_causality({{"127.0.0.1", now.http_port_of(1)}, now.admin_token_file},
+        causality_, cli::check_causality({now.http_url(), now.admin_token_file},
                                          stats_.accepted_ids(), options_.timelines, clock_,
                                          base::Deadline::after(clock_, kAuditTimeoutMs)));
     for (const std::string& problem : causality_->problems)

@@ -2,8 +2,8 @@
 #include <CLI/CLI.hpp>
 
 #include "absl/strings/str_join.h"
+#include "cli/command_line.h"
 #include "cli/command_summary.h"
-#include "cli/common_options.h"
 #include "configuration/option_table.h"
 #include "platform/service_specs.h"
 #include "telemetry/log.h"

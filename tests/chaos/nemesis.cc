@@ -14,7 +14,7 @@
 #include "absl/strings/str_replace.h"
 #include "base/status.h"
 #include "bench/load/load_generator.h"
-#include "cli/admin_client.h"
+#include "cli/shop.h"
 #include "platform/cluster_startup.h"
 #include "platform/os/ports.h"
 #include "platform/service_specs.h"
@@ -146,11 +146,11 @@ absl::StatusOr<Nemesis::Injection> Nemesis::kill(const std::string& target) {
 
 absl::Status Nemesis::post_fault_action(const std::string& action, const std::string& process,
                                         json::Object more) {
-  BOOKSTORE_ASSIGN_OR_RETURN(cli::AdminClient admin,
-                             cli::connect({.state = platform_.state().path()}));
+  cli::Shop shop(cli::ShopOptions{.state = platform_.state().path()});
+  BOOKSTORE_ASSIGN_OR_RETURN(cli::AdminClient* const admin, shop.admin());
   more["action"] = action;
   more["process"] = process;
-  BOOKSTORE_ASSIGN_OR_RETURN(const cli::AdminResponse reply, admin.post("/faults", more, ""));
+  BOOKSTORE_ASSIGN_OR_RETURN(const cli::AdminResponse reply, admin->post("/faults", more, ""));
   if (reply.ok()) return absl::OkStatus();
   return absl::FailedPreconditionError(
       absl::StrCat(action, " ", process, ": ", json::write(reply.body)));
@@ -219,7 +219,7 @@ absl::StatusOr<Nemesis::Injection> Nemesis::inject_full_disk() {
 
 absl::Status Nemesis::run_cluster_command(std::vector<std::string> arguments) {
   platform::SubprocessSpec spec{
-      .argv = {(platform::binary_folder() / "bookstorectl").string(), "cluster"}};
+      .argv = {(platform::binary_folder() / "bookstore").string(), "cluster"}};
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
   spec.argv.insert(spec.argv.end(), {"--state", platform_.state().path().string()});
   BOOKSTORE_ASSIGN_OR_RETURN(const platform::SubprocessResult finished,

@@ -22,7 +22,7 @@ done
 
 listed=$({
   sed -n '2,$s/^.\{12\}\([a-z][a-z-]*\)  .*/\1/p' <<<"$help"
-  sed -n '/^Also/,$p' <<<"$help" | cut -c13- | grep -o '[a-z-]\+'
+  sed -n '/^Deploy/,$p' <<<"$help" | cut -c13- | grep -o '[a-z-]\+'
 } | sort)
 dispatched=$(sed -n '/^run() {/,/^}/s/^ *\([a-z][a-z |-]*\)).*/\1/p' bookstore | grep -o '[a-z-]\+' | sort)
 diff <(echo "$listed") <(echo "$dispatched") || fail "the listed (<) and dispatched (>) commands differ"
@@ -38,5 +38,7 @@ for command in $listed; do
   [[ $(bookstore "$command" --help) == *": $summary"$'\n'*'./bookstore up'* ]] ||
     fail "'$command --help' does not print the summary and how to get the full help"
 done
-if bookstore no-such-command --help 2>/dev/null; then fail "an unknown command succeeds"; fi
+status=0
+bookstore no-such-command --help 2>/dev/null || status=$?
+((status == 64)) || fail "an unknown command exits with $status"
 [[ ! -e $copy/build ]] || fail "the help started a build"

@@ -315,8 +315,7 @@ class FaultMatrix : public integration::RunningPlatform,
   void abort_if_needs_attention() {
     if (!order_state().starts_with("needs_attention")) return;
     const platform::Endpoints& endpoints = platform().endpoints();
-    auto admin =
-        cli::AdminClient::open({{"127.0.0.1", endpoints.http_port}, endpoints.admin_token_file});
+    auto admin = cli::AdminClient::open({endpoints.http_url(), endpoints.admin_token_file});
     ASSERT_TRUE(admin.ok()) << admin.status();
     const auto aborted =
         admin->post("/orders/" + order_id() + "/abort", {{"reason", "faults test suite"}}, "");

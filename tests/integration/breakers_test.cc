@@ -17,7 +17,7 @@ class Breakers : public RunningPlatform {
 
   static cli::AdminClient admin() {
     const platform::Endpoints& at = platform().endpoints();
-    return cli::AdminClient::open({{"127.0.0.1", at.http_port}, at.admin_token_file}).value();
+    return cli::AdminClient::open({at.http_url(), at.admin_token_file}).value();
   }
   static cli::AdminResponse set_payment_mode(const std::string& mode) {
     return admin().post("/breakers/payment/execution/" + mode, {}, "").value();

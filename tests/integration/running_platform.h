@@ -64,8 +64,9 @@ class RunningPlatform : public ::testing::Test {
   }
   static absl::StatusOr<cli::CausalityReport> check(const std::vector<std::string>& order_ids) {
     const auto port = static_cast<uint16_t>(platform_->endpoints().http_port_of(1));
-    return cli::check_causality({{"127.0.0.1", port}, platform_->endpoints().admin_token_file},
-                                order_ids, "", platform_->clock(), within(5'000));
+    return cli::check_causality(
+        {"http://127.0.0.1:" + std::to_string(port), platform_->endpoints().admin_token_file},
+        order_ids, "", platform_->clock(), within(5'000));
   }
 
   // Returns an order's vector clock, which only the admin API shows.

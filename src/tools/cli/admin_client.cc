@@ -1,96 +1,38 @@
 #include "cli/admin_client.h"
 
 #include "base/bytes.h"
-#include "base/ip_address.h"
 #include "base/status.h"
-#include "http/client.h"
-#include "http/public_url.h"
-#include "http/trusted_proxies.h"
+#include "cli/exit_code.h"
+#include "cli/orders/order_text.h"
 #include "keys/platform_key.h"
-#include "platform/state/endpoints.h"
 
 namespace bookstore::cli {
 namespace {
 
-constexpr base::DurationMs kRequestTimeoutMs =
-    10'000;  // exceeds the server's timeout for an action
 constexpr base::DurationMs kProbeTimeoutMs = 1'000;
-constexpr size_t kAdminResponseBytesMax = 16 << 20;
+constexpr size_t kAdminResponseBytesMax = 32 << 20;  // the largest catalogue export
 
-bool is_loopback_host(const std::string& host) {
-  const auto address = base::IpAddress::parse(host);
-  return host == "[::1]" || (address && http::is_loopback(*address));
-}
-
-absl::StatusOr<AdminTarget> target_from_url(const AdminOptions& options) {
-  if (options.url.find('@') != std::string::npos)  // The errors below would quote the password.
-    return absl::InvalidArgumentError("--url must not contain credentials; use --token-file");
-  const bool https = options.url.starts_with("https://");
-  const auto public_url = http::parse_public_url(options.url);
-  const std::string base_path = public_url.ok() ? public_url->base_path : "";
-  const std::string origin =
-      base_path.empty() ? options.url : options.url.substr(0, options.url.rfind(base_path));
-  const std::string authority = https ? origin.substr(8) : origin;
-  auto address = platform::parse_address(authority);
-  if (!address.ok())
-    return absl::InvalidArgumentError(
-        "'" + options.url + "' is not a valid URL; expected a form like https://shop.example");
-  if (options.token_file.empty()) return absl::InvalidArgumentError("--url requires --token-file");
-  if (https) {
-    // parse_address() has the defaults of plain HTTP, and the certificate must match the given
-    // name.
-    if (authority.find(':') == std::string::npos) address->port = 443;
-    address->host = authority.substr(0, std::min(authority.rfind(':'), authority.find('/')));
-  } else if (!options.ca_file.empty()) {
-    return absl::InvalidArgumentError("--ca-file requires an https:// URL");
-  } else if (!options.allow_plain_http && !is_loopback_host(address->host)) {
-    return absl::InvalidArgumentError(options.url +
-                                      " would receive the token unencrypted; use https://, or pass "
-                                      "--allow-plain-http on a network that you trust");
-  }
-  return AdminTarget{*address, options.token_file, https, options.ca_file, base_path};
+// Returns a hint to append to the problem with this code, or "".
+std::string hint_for(const std::string& code) {
+  if (code == "token_wrong" || code == "token_missing")
+    return "; specify an active token with --token-file ('./bookstore tokens' manages them)";
+  if (code == "no_such_order")
+    return "; search by name, e-mail address or id suffix with 'bookstore orders find'";
+  if (code == "not_in_review") return "; check its state with 'bookstore orders show'";
+  if (code == "revision_mismatch") return "; check the order's current state and retry";
+  if (code == "outcome_unknown") return "; check the result with 'bookstore orders show'";
+  if (code == "no_such_book") return "; the id is the last part of the address of the book's page";
+  if (code == "no_such_model") return "; 'bookstore fraud models' lists them";
+  if (code == "no_such_route")
+    return "; the orchestrator was started without an admin token (--admin-token-file)";
+  return "";
 }
 
 }  // namespace
 
-bool is_responding(const AdminTarget& target, const base::Clock& clock) {
-  http::Client client(target.address.host, target.address.port, clock);
-  return client.request("GET", "/healthz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs))
-      .ok();
-}
-
-absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options) {
-  if (!options.url.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const AdminTarget target, target_from_url(options));
-    return std::vector<AdminTarget>{target};
-  }
-  BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints endpoints,
-                             platform::running_endpoints(platform::StateDir(options.state)));
-  std::filesystem::path token_file = options.token_file;
-  if (token_file.empty()) token_file = endpoints.admin_token_file;
-  if (token_file.empty())
-    return absl::FailedPreconditionError("the platform in " + options.state.string() +
-                                         " has no admin token; restart it with this version, "
-                                         "or specify --token-file");
-  std::vector<AdminTarget> targets = {{{endpoints.http_host(), endpoints.http_port}, token_file}};
-  for (int instance = 2; instance <= endpoints.orchestrators; ++instance)
-    targets.push_back({{endpoints.http_host(), endpoints.http_port_of(instance)}, token_file});
-  return targets;
-}
-
-// Chooses the target before sending anything, because an action whose response was lost must not be
-// retried on another orchestrator.
-absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<AdminTarget> targets, find_admins(options));
-  for (const AdminTarget& target : targets) {
-    if (targets.size() == 1 || is_responding(target, clock)) return target;
-  }
-  return targets.front();
-}
-
 AdminClient::AdminClient(const AdminTarget& target, crypto::Secret token)
     : target_(target),
-      address_(target.address.host + ":" + std::to_string(target.address.port)),
+      address_(target.url.substr(target.url.find("//") + 2)),
       token_(std::move(token)),
       agent_({.body_bytes_max = kAdminResponseBytesMax, .ca_file = target.ca_file}) {}
 
@@ -100,12 +42,18 @@ absl::StatusOr<AdminClient> AdminClient::open(const AdminTarget& target) {
 }
 
 absl::StatusOr<AdminResponse> AdminClient::get(const std::string& path) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response, get_text(path));
+  BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response, send("GET", path));
   return parse(response);
 }
 
-absl::StatusOr<http::Response> AdminClient::get_text(const std::string& path) {
-  return send("GET", path);
+absl::StatusOr<std::string> AdminClient::get_text(const std::string& path) {
+  BOOKSTORE_ASSIGN_OR_RETURN(http::Response response, send("GET", path));
+  if (response.status != 200) BOOKSTORE_RETURN_IF_ERROR(body_of(parse(response)).status());
+  return std::move(response.body);
+}
+
+bool AdminClient::is_responding() {
+  return agent_.send({.url = target_.url + "/healthz"}, kProbeTimeoutMs).ok();
 }
 
 absl::StatusOr<AdminResponse> AdminClient::post(const std::string& path, const json::Object& body,
@@ -126,10 +74,11 @@ absl::StatusOr<AdminResponse> AdminClient::create(const std::string& path, const
   return parse(response);
 }
 
-absl::StatusOr<AdminResponse> AdminClient::post_csv(const std::string& path,
-                                                    const std::string& contents) {
+absl::StatusOr<AdminResponse> AdminClient::upload(const std::string& path,
+                                                  const std::string& content_type,
+                                                  const std::string& contents) {
   BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,
-                             send("POST", path, {{"Content-Type", "text/csv"}}, contents));
+                             send("POST", path, {{"Content-Type", content_type}}, contents));
   return parse(response);
 }
 
@@ -141,15 +90,16 @@ absl::StatusOr<AdminResponse> AdminClient::remove(const std::string& path) {
 absl::StatusOr<http::Response> AdminClient::send(const std::string& method, const std::string& path,
                                                  http::Headers headers, std::string_view body) {
   headers.add("Authorization", "Bearer " + base::to_hex(token_.reveal()));
-  const std::string url =
-      (target_.https ? "https://" : "http://") + address_ + target_.base_path + "/admin/v1" + path;
+  const std::string url = target_.url + "/admin/v1" + path;
   // An action is never sent twice, so it would fail on a connection that the server is closing.
   if (method != "GET") agent_.close();
-  http::Transfer transfer = agent_.send({method, url, std::move(headers), body}, kRequestTimeoutMs);
+  http::Transfer transfer = agent_.send({method, url, std::move(headers), body}, timeout_ms_);
   if (transfer.failure == http::Transfer::Failure::kCertificate)
-    return transfer.error("cannot verify the certificate of " + address_ + ": " + transfer.detail +
-                          "; check the host name, or pass its CA with --ca-file");
-  if (!transfer.ok()) return transfer.error(address_ + " is not responding: " + transfer.detail);
+    return mark_unavailable(transfer.error("cannot verify the certificate of " + address_ + ": " +
+                                           transfer.detail +
+                                           "; check the host name, or pass its CA with --ca-file"));
+  if (!transfer.ok())
+    return mark_unavailable(transfer.error(address_ + " is not responding: " + transfer.detail));
   return std::move(transfer.response);
 }
 
@@ -157,16 +107,21 @@ absl::StatusOr<AdminResponse> AdminClient::parse(const http::Response& response)
   if (response.status == 204) return AdminResponse{response.status, "", json::Object()};
   auto document = json::parse(response.body, {.max_bytes = response.body.size()});
   if (!document.ok() || !document->is_object())
-    return absl::UnavailableError(address_ + " returned an unexpected response (HTTP " +
-                                  std::to_string(response.status) + ")");
+    return mark_unavailable(absl::UnavailableError(address_ +
+                                                   " returned an unexpected response (HTTP " +
+                                                   std::to_string(response.status) + ")"));
   return AdminResponse{response.status, std::string(response.headers.get("ETag")),
                        std::move(*document)};
 }
 
-absl::StatusOr<AdminClient> connect(const AdminOptions& options) {
-  static const base::SystemClock clock;
-  BOOKSTORE_ASSIGN_OR_RETURN(const AdminTarget target, find_admin(options, clock));
-  return AdminClient::open(target);
+absl::StatusOr<json::Value> body_of(absl::StatusOr<AdminResponse> response) {
+  if (!response.ok()) return response.status();
+  if (response->ok()) return std::move(response->body);
+  const std::string code = field_text(response->body, "/code");
+  const std::string message = problem_message(response->body) + hint_for(code);
+  if (code == "no_such_order") return exit_error(kExitNoSuchOrder, message);
+  const bool temporary = response->status >= 500 || response->status == 429;
+  return exit_error(temporary ? kExitUnavailable : kExitFailure, message);
 }
 
 }  // namespace bookstore::cli

@@ -234,14 +234,15 @@ def test_installed_orchestrator_serves_the_pages_and_reports_that_it_has_no_logs
     ("bookstore keys list --key-file secrets/orchestrator/platform.key", 0, "signing"),
     ("bookstore customers export nobody@example.org --json", 4, "no order has this e-mail address"),
     ("bookstore reconcile --dry-run", 0, "nothing"),
+    ("bookstore fraud models", 0, "The rules determine verdicts"),
     ("bookstore embed whale", 0, "embedding"),
     ("bookstorectl orders show ORDER", 0, "completed"),
     ("bookstorectl cluster", 0, "leader"),
     ("bookstorectl cluster why", 5, "checked"),
     ("bookstorectl cluster settings --executing 32", 0, "32"),
     ("bookstorectl breakers", 0, "payment/"),
-    ("bookstore status", 1, "bookstore cluster why --members"),
-    ("bookstore logs", 1, "kubectl logs"),
+    ("bookstore status", 3, "bookstore cluster why --members"),
+    ("bookstore logs", 3, "kubectl logs"),
     ("bookstore down", 0, "systemctl stop"),
     ("bookstore keys rotate", 1, "--key-file"),
     ("bookstore up", 1, "cannot create the folder"),
@@ -256,10 +257,10 @@ def test_import_reads_a_file(remote):
 
 
 def test_options_and_state_take_precedence_over_the_variables(remote):
-    assert "no platform is running" in remote.run("bookstore tokens list --state missing", 1)
+    assert "no platform is running" in remote.run("bookstore tokens list --state missing", 3)
     assert f"{NETWORK}.99" in remote.run(f"bookstore breakers --url http://{NETWORK}.99:1 list", 3)
-    assert "pass its --url, --database or --members" in remote.run("bookstore audit", 1, variables={})
-    assert "GET /v1/books" in remote.run(f"bookstore demo --smoke --wait 1s --url http://{NETWORK}.99:1", 1)
+    assert "pass its --url, --database or --members" in remote.run("bookstore audit", 3, variables={})
+    assert "GET /v1/books" in remote.run(f"bookstore demo --smoke --wait 1s --url http://{NETWORK}.99:1", 3)
 
 
 def test_backup_restores_into_another_database_whose_lost_key_can_be_reset(remote):

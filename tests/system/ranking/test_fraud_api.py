@@ -174,9 +174,9 @@ def test_unproven_model_is_refused_and_demotion_returns_to_the_rules(shop, tmp_p
 
     shop.run("fraud", "promote", "m1", "--force")
     assert [model["state"] for model in models().json["items"]] == ["active"]
-    assert models("POST", "/m1/promote").status == 204
+    assert models("POST", "/m1/promote").json["version"] == "m1"
     assert assessment()["active"]["scorer"] == "model"
-    assert models("POST", "/demote").status == 204
+    assert models("POST", "/demote").json == {"previous_version": "m1"}
     assert assessment()["active"]["scorer"] == "rules"
 
 

@@ -157,6 +157,8 @@ def test_model_is_trained_shadowed_promoted_and_demoted(platform, tmp_path, monk
     shop.fraud("demote")
     shop.wait_until_scored_by(default_rules)
     assert not shop.is_held()
-    actions = sql(shop.database, "SELECT action FROM operators.audit_entry WHERE action LIKE 'fraud_model.%'")
+    entries = "SELECT action FROM operators.audit_entry WHERE action LIKE 'fraud_model.%' AND result = "
+    wait_for(lambda: "fraud_model.demote" in sql(shop.database, entries + "'ok'"), "the audit entry")
     verbs = ("demote", "force_promote", "import", "promote", "train")
-    assert sorted(actions) == [f"fraud_model.{verb}" for verb in verbs]
+    assert sorted(sql(shop.database, entries + "'ok'")) == [f"fraud_model.{verb}" for verb in verbs]
+    assert sql(shop.database, entries + "'failed'") == ["fraud_model.promote"] * 2

@@ -1,7 +1,6 @@
 #include "cli/audit/causality_check.h"
 
 #include <chrono>
-#include <cstdio>
 #include <deque>
 #include <thread>
 
@@ -10,7 +9,6 @@
 #include "causality/shiviz.h"
 #include "checkers/required_order.h"
 #include "json/json.h"
-#include "terminal/console.h"
 
 namespace bookstore::cli {
 namespace {
@@ -28,11 +26,9 @@ struct PendingOrder {
 
 absl::StatusOr<std::string> read_timeline(AdminClient& client, const std::string& order_id,
                                           const std::string& query) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,
-                             client.get_text("/orders/" + order_id + "/timeline" + query));
-  if (response.status == 200) return response.body;
-  return absl::UnavailableError("timeline request for " + order_id + " returned HTTP " +
-                                std::to_string(response.status));
+  auto text = client.get_text("/orders/" + order_id + "/timeline" + query);
+  if (text.ok()) return text;
+  return base::annotate(text.status(), "timeline of " + order_id);
 }
 
 // Returns true once the timeline can no longer grow. Events still missing were lost in a crash.
@@ -116,23 +112,6 @@ std::string causality_summary(const CausalityReport& report) {
     text += "; " + std::to_string(report.incomplete_count) + " have events missing";
   }
   return text;
-}
-
-int check_shiviz_file(const std::filesystem::path& file) {
-  const auto text = base::read_file(file);
-  if (!text.ok()) return terminal::fail(text.status());
-  const causality::ShivizLog log = causality::read_shiviz(*text);
-  size_t events = 0, commented = 0;
-  for (const auto& execution : log.executions) {
-    events += execution.events.size();
-    commented += execution.comments.empty() ? 0 : 1;
-  }
-  for (const std::string& problem : log.errors) {
-    std::fprintf(stderr, "%s: %s\n", file.c_str(), problem.c_str());
-  }
-  std::printf("%zu executions, %zu events, %zu with a comment: %s\n", log.executions.size(), events,
-              commented, log.errors.empty() ? "valid" : "INVALID");
-  return log.errors.empty() ? 0 : 2;
 }
 
 }  // namespace bookstore::cli

@@ -37,7 +37,4 @@ absl::StatusOr<CausalityReport> check_causality(const AdminTarget& orchestrator,
 // Returns a summary such as "1000 orders, 52311 events: causality holds; 12 have events missing".
 std::string causality_summary(const CausalityReport& report);
 
-// Implements `check shiviz FILE`. Returns 0 if the log is valid, 1 if unreadable and 2 if invalid.
-int check_shiviz_file(const std::filesystem::path& file);
-
 }  // namespace bookstore::cli

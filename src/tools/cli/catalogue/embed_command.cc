@@ -1,5 +1,3 @@
-#include "cli/catalogue/embed_command.h"
-
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -13,8 +11,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "base/clock.h"
+#include "base/installation.h"
 #include "base/status.h"
 #include "cli/catalogue/embed_jsonl.h"
+#include "cli/commands.h"
 #include "embedding/batching.h"
 #include "embedding/model.h"
 #include "platform/os/fd.h"
@@ -22,6 +22,18 @@
 
 namespace bookstore::cli {
 namespace {
+
+// Options of `./bookstore embed`, which runs the text embedding model behind search and suggestions
+// on arbitrary text.
+struct EmbedOptions {
+  std::filesystem::path model;     // a sentence-transformers folder
+  bool own_model = false;          // allow a model other than the pinned all-MiniLM-L6-v2
+  std::vector<std::string> texts;  // if empty, reads JSON Lines from `input`
+  std::filesystem::path input;     // if empty, stdin
+  bool user_text = false;  // treat special tokens such as [SEP] as plain text, as the services do
+  std::string precision = "fp32";  // or "int8"
+  int threads = 0;                 // 0 means one per core
+};
 
 namespace fs = std::filesystem;
 
@@ -142,8 +154,9 @@ int embed_input(const embedding::Model& model, const EmbedOptions& options) {
   return status.ok() ? 0 : terminal::fail(status);
 }
 
-}  // namespace
-
+// Prints {"ids":[…],"embedding":[…]}, the token ids and the vector, for each text or input line
+// {"text":…}. For `texts`, also prints the pairwise cosine similarities to stderr. Returns 0, or 1
+// on any error.
 int embed(const EmbedOptions& options) {
   const auto precision = embedding::parse_precision(options.precision);
   if (!precision) return terminal::fail("--precision must be fp32 or int8");
@@ -154,6 +167,44 @@ int embed(const EmbedOptions& options) {
           : embedding::Model::load(options.model, embedding::kAllMiniLmL6V2, *precision);
   if (!model.ok()) return terminal::fail(model.status());
   return options.texts.empty() ? embed_input(*model, options) : embed_arguments(*model, options);
+}
+
+}  // namespace
+
+void add_embed(CommandLine& line) {
+  auto& options = line.make<EmbedOptions>();
+  CLI::App* const command = line.add("embed", kNoOptions, [&](Shop&) { return embed(options); });
+  command->add_option("text", options.texts, "texts to embed (default: read JSON Lines)")
+      ->type_name("TEXT…");
+  command
+      ->add_option("--input", options.input,
+                   "read lines {\"text\":\"…\"} from FILE instead of stdin")
+      ->excludes("text")
+      ->type_name("FILE");
+  command->add_flag("--user-text", options.user_text,
+                    "treat special tokens such as [SEP] as plain text, as the services do");
+  command->add_option("--precision", options.precision, "inference precision")
+      ->capture_default_str()
+      ->check(CLI::IsMember({"fp32", "int8"}));
+  command->add_option("--threads", options.threads, "worker threads (default: one per core)")
+      ->check(CLI::Range(1, 1'024))
+      ->type_name("N");
+  options.model = base::installed_data("model");
+  command
+      ->add_option("--model", options.model,
+                   "sentence-transformers model folder (default: the supplied model)")
+      ->required(options.model.empty())
+      ->check(CLI::ExistingDirectory)
+      ->type_name("DIR");
+  command->add_flag("--own-model", options.own_model, "allow a model other than the pinned one");
+  command->footer(
+      "Prints {\"ids\":[…],\"embedding\":[…]} for each text. As in the reference implementation,\n"
+      "special tokens in a text map to their ids, unless --user-text is set. An invalid input\n"
+      "line stops the command with its line number and exit code 1; earlier lines are printed.\n"
+      "For texts given as arguments, pairwise cosine similarities are printed to stderr.\n\n"
+      "Examples:\n"
+      "  ./bookstore embed 'a whale hunt' 'a sea adventure'\n"
+      "  echo '{\"text\":\"a whale hunt\"}' | ./bookstore embed");
 }
 
 }  // namespace bookstore::cli

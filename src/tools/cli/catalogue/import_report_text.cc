@@ -1,29 +1,32 @@
 #include "cli/catalogue/import_report_text.h"
 
 #include <algorithm>
+#include <functional>
+#include <utility>
 
 #include "absl/strings/str_join.h"
 #include "base/text/utf8.h"
-#include "catalogue/book_names.h"
 #include "catalogue/files/import_file.h"
+#include "cli/orders/order_text.h"
 #include "terminal/local_time.h"
 
 namespace bookstore::cli {
 namespace {
 
 using catalogue::displayable;
-using catalogue::ImportReport;
 
 // Maximum lines printed per list; the rest are only counted.
 constexpr size_t kProblemsShownMax = 50;
 constexpr size_t kNotesShownMax = 10;
 
-template <class Item, class ToLine>
-void print_bounded(const catalogue::BoundedList<Item>& list, size_t shown_max,
-                   terminal::Console& console, ToLine to_line) {
-  const size_t shown = std::min(list.items.size(), shown_max);
-  for (size_t i = 0; i < shown; ++i) console.line(displayable(to_line(list.items[i])));
-  if (list.count > shown) console.line("and " + std::to_string(list.count - shown) + " more");
+// `items` are the first of `count`.
+void print_bounded(const json::Array& items, int64_t count, size_t shown_max,
+                   terminal::Console& console,
+                   const std::function<std::string(const json::Value&)>& to_line) {
+  const size_t shown = std::min(items.size(), shown_max);
+  for (size_t i = 0; i < shown; ++i) console.line(displayable(to_line(items[i])));
+  if (const int64_t more = count - static_cast<int64_t>(shown); more > 0)
+    console.line("and " + std::to_string(more) + " more");
 }
 
 terminal::Cell short_cell(const std::string& text) {
@@ -35,129 +38,142 @@ terminal::Cell short_cell(const std::string& text) {
   return {cell};
 }
 
-void print_columns(const catalogue::SourceSummary& source, terminal::Console& console) {
+void print_columns(const json::Value& report, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
-  for (const catalogue::SourceColumn& column : source.columns) {
-    rows.push_back({short_cell(column.name),
-                    short_cell(column.field.empty() ? "(ignored)" : column.field),
-                    short_cell(absl::StrJoin(column.examples, " | "))});
+  for (const json::Value& column : field_list(report, "/columns")) {
+    const std::string field = field_text(column, "/field");
+    rows.push_back({short_cell(field_text(column, "/name")),
+                    short_cell(field.empty() ? "(ignored)" : field),
+                    short_cell(absl::StrJoin(field_texts(column, "/examples"), " | "))});
   }
   if (rows.empty()) return;
   console.table({"COLUMN", "FIELD", "EXAMPLES"}, rows);
   console.line("To read a column as another field, add --map 'COLUMN=FIELD'.\n");
 }
 
-void print_preview(const ImportReport& report, terminal::Console& console) {
+void print_preview(const json::Value& report, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
-  for (const catalogue::BookRow& row : report.preview) {
-    const catalogue::Book& book = row.book;
-    rows.push_back({short_cell(book.id), short_cell(book.title),
-                    short_cell(absl::StrJoin(book.authors, "; ")),
-                    short_cell(std::string(catalogue::name_of(book.condition))),
-                    short_cell(money::format_money(book.price)),
-                    short_cell(row.stock ? std::to_string(*row.stock) : "-")});
+  for (const json::Value& book : field_list(report, "/preview")) {
+    const std::string stock = field_text(book, "/stock");
+    rows.push_back({short_cell(field_text(book, "/id")), short_cell(field_text(book, "/title")),
+                    short_cell(absl::StrJoin(field_texts(book, "/authors"), "; ")),
+                    short_cell(field_text(book, "/condition")),
+                    short_cell(money::format_money(
+                        {field_text(book, "/price/currency"), field_number(book, "/price/minor")})),
+                    short_cell(stock.empty() ? "-" : stock)});
   }
   if (rows.empty()) return;
   console.table({"FIRST BOOKS", "TITLE", "AUTHORS", "CONDITION", "PRICE", "STOCK"}, rows);
   console.line("");
 }
 
-void print_records(const ImportReport& report, const std::string& file,
-                   terminal::Console& console) {
+void print_records(const json::Value& report, const std::string& file, terminal::Console& console) {
   const auto with_prefix = [&](const char* prefix) {
-    return [&file, prefix](const catalogue::LineMessage& message) {
-      return file + ":" + std::to_string(message.line) + ": " + prefix + message.reason +
-             (message.book.empty() ? "" : " (" + message.book + ")");
+    return [&file, prefix](const json::Value& message) {
+      return file + ":" + field_text(message, "/line") + ": " + prefix +
+             field_text(message, "/reason") +
+             (field_text(message, "/book").empty() ? ""
+                                                   : " (" + field_text(message, "/book") + ")");
     };
   };
-  print_bounded(report.skipped, kNotesShownMax, console, with_prefix("skipped: "));
-  if (report.skipped.count > kNotesShownMax) {
-    for (const auto& [reason, records] : report.skipped_by_reason)
-      console.line(std::to_string(records) + " skipped: " + reason);
+  print_bounded(field_list(report, "/skipped_records"), field_number(report, "/skipped"),
+                kNotesShownMax, console, with_prefix("skipped: "));
+  if (std::cmp_greater(field_number(report, "/skipped"), kNotesShownMax)) {
+    for (const json::Value& skip : field_list(report, "/skip_reasons"))
+      console.line(field_text(skip, "/records") + " skipped: " + field_text(skip, "/reason"));
   }
-  print_bounded(report.warnings, kProblemsShownMax, console, with_prefix("warning: "));
-  print_bounded(report.bad_lines, kProblemsShownMax, console, with_prefix(""));
+  print_bounded(field_list(report, "/repairs"), field_number(report, "/repaired"),
+                kProblemsShownMax, console, with_prefix("warning: "));
+  print_bounded(field_list(report, "/problems"), field_number(report, "/refused"),
+                kProblemsShownMax, console, with_prefix(""));
 }
 
-void print_effects(const ImportReport& report, const ImportOptions& options,
+void print_effects(const json::Value& report, const ImportOptions& options,
                    base::WallMs counted_at_ms, terminal::Console& console) {
-  const auto print_count = [&](size_t count, const char* one, const char* many,
+  const auto print_count = [&](int64_t count, const char* one, const char* many,
                                const std::string& rest) {
     if (count > 0) console.line(std::to_string(count) + " " + (count == 1 ? one : many) + rest);
   };
   const std::string removed = options.dry_run ? "would be removed" : "removed from sale";
-  print_count(report.recounts.count, "book", "books",
+  print_count(field_number(report, "/recounted"), "book", "books",
               " recounted, minus sales since " + terminal::format_local_time(counted_at_ms) +
                   (options.counted_at.empty() ? ", when the file was written (--counted-at)" : ""));
-  print_count(report.outdated_counts, "book keeps its", "books keep their",
+  print_count(field_number(report, "/counted_since"), "book keeps its", "books keep their",
               " newer stock count (use --recount to override)");
-  print_count(report.repeated_counts, "book has", "books have",
+  print_count(field_number(report, "/count_unchanged"), "book has", "books have",
               " the same quantity as in the last import or export; stock left unchanged (use "
               "--recount to apply it as a new count)");
-  print_count(static_cast<size_t>(report.withdrawn), "book", "books",
+  print_count(field_number(report, "/withdrawn"), "book", "books",
               " marked as deleted or not for sale: " + removed);
-  print_count(static_cast<size_t>(report.removed), "book", "books", " not in the file: " + removed);
-  if (options.remove_missing && !report.complete()) {
+  print_count(field_number(report, "/removed"), "book", "books", " not in the file: " + removed);
+  if (options.remove_missing && !is_complete_import(report)) {
     console.line(std::string("--only removed nothing, because ") +
-                 (report.read_error.empty() ? "rejected" : "unread") +
+                 (field_text(report, "/read_error").empty() ? "rejected" : "unread") +
                  " lines may contain books to keep");
-  } else if (options.remove_missing && report.source.may_lack_books) {
+  } else if (options.remove_missing && field_text(report, "/may_lack_books") == "true") {
     console.line("--only removed nothing, because books may be unread; see the WARNING");
   }
-  print_count(options.dry_run ? 0 : report.covers_queued, "cover", "covers",
+  print_count(options.dry_run ? 0 : field_number(report, "/covers"), "cover", "covers",
               " to fetch: the platform downloads covers in the background; './bookstore logs' "
               "shows cover_download_failed for each unusable one");
 }
 
-size_t records_read(const ImportReport& report) {
-  return static_cast<size_t>(report.inserted + report.changed + report.unchanged +
-                             report.withdrawn) +
-         report.bad_lines.count + report.skipped.count;
+int64_t records_read(const json::Value& report) {
+  return field_number(report, "/inserted") + field_number(report, "/changed") +
+         field_number(report, "/unchanged") + field_number(report, "/withdrawn") +
+         field_number(report, "/refused") + field_number(report, "/skipped");
 }
 
 }  // namespace
 
-void print_import_report(const ImportReport& report, const ImportOptions& options,
+bool is_complete_import(const json::Value& report) {
+  return field_text(report, "/read_error").empty() && field_number(report, "/refused") == 0;
+}
+
+void print_import_report(const json::Value& report, const ImportOptions& options,
                          base::WallMs counted_at_ms, terminal::Console& console) {
-  const bool unopened = !report.read_error.empty() && records_read(report) == 0;
-  console.line("format: " + displayable(report.source.format));
-  if (options.dry_run || unopened) print_columns(report.source, console);
+  const bool unopened = !field_text(report, "/read_error").empty() && records_read(report) == 0;
+  console.line("format: " + field_text(report, "/format"));
+  if (options.dry_run || unopened) print_columns(report, console);
   if (unopened) return;
   if (options.dry_run) {
     print_preview(report, console);
-    print_bounded(report.changes, kProblemsShownMax, console,
-                  [](const std::string& change) { return change; });
-    print_bounded(report.recounts, kProblemsShownMax, console, [](const catalogue::Recount& book) {
-      return book.book_id + ": " + std::to_string(book.available_before) + " for sale now, " +
-             std::to_string(book.available_after) + " after this count";
-    });
+    print_bounded(field_list(report, "/changes"),
+                  field_number(report, "/changed") + field_number(report, "/withdrawn"),
+                  kProblemsShownMax, console,
+                  [](const json::Value& change) { return field_text(change, ""); });
+    print_bounded(field_list(report, "/recounts"), field_number(report, "/recounted"),
+                  kProblemsShownMax, console, [](const json::Value& book) {
+                    return field_text(book, "/book_id") + ": " + field_text(book, "/free_before") +
+                           " for sale now, " + field_text(book, "/free_after") +
+                           " after this count";
+                  });
   }
   print_records(report, options.file.string(), console);
   print_effects(report, options, counted_at_ms, console);
-  console.line(
-      std::to_string(report.inserted) + " new, " + std::to_string(report.changed) + " changed, " +
-      std::to_string(report.unchanged) + " unchanged, " + std::to_string(report.bad_lines.count) +
-      " rejected" +
-      (report.skipped.count > 0 ? ", " + std::to_string(report.skipped.count) + " skipped" : "") +
-      (options.dry_run ? "; dry run: nothing was changed" : ""));
+  console.line(field_text(report, "/inserted") + " new, " + field_text(report, "/changed") +
+               " changed, " + field_text(report, "/unchanged") + " unchanged, " +
+               field_text(report, "/refused") + " rejected" +
+               (field_number(report, "/skipped") > 0
+                    ? ", " + field_text(report, "/skipped") + " skipped"
+                    : "") +
+               (options.dry_run ? "; dry run: nothing was changed" : ""));
 }
 
-void print_import_warnings(const ImportReport& report, const ImportOptions& options) {
+void print_import_warnings(const json::Value& report, const ImportOptions& options) {
   terminal::Console errors(stderr);
   const std::string file = options.file.string() + ": ";
   const bool read = records_read(report) > 0;
-  std::vector<std::string> ignored;
-  for (const catalogue::SourceColumn& column : report.source.columns) {
-    if (column.field.empty() && !column.name.empty()) ignored.push_back(column.name);
-  }
+  std::vector<std::string> ignored = field_texts(report, "/ignored_columns");
+  std::erase(ignored, "");
   if (read && !ignored.empty() && !options.dry_run)
     errors.line(displayable(file + "ignored columns: " + absl::StrJoin(ignored, ", ")));
-  for (const std::string& warning : report.source.warnings)
+  for (const std::string& warning : field_texts(report, "/warnings"))
     errors.line(displayable("WARNING: " + file + warning));
-  if (report.complete() && records_read(report) == report.skipped.count)
+  if (is_complete_import(report) && records_read(report) == field_number(report, "/skipped"))
     errors.line("WARNING: " + file + "contains no book for sale");
-  if (report.read_error.empty()) return;
-  terminal::fail(displayable(file + report.read_error));
+  if (field_text(report, "/read_error").empty()) return;
+  terminal::fail(displayable(file + field_text(report, "/read_error")));
   if (read && !options.dry_run)
     errors.line(
         "The books before that point were imported. Import the complete file to add the rest.");

@@ -14,6 +14,14 @@
 namespace bookstore::cli {
 namespace {
 
+struct DemoOptions {
+  bool check_causality = false;
+  bool smoke = false;  // only call buy_one_book(), for up to `wait_ms`
+  base::DurationMs wait_ms = 60'000;
+  bool payments = false;  // run payment_steps() with this address, and then a local audit
+  std::string country = "DE", postal_code = "10115", region = {};
+};
+
 constexpr base::DurationMs kOrderTimeoutMs = 30'000;
 constexpr std::chrono::milliseconds kRefundPollInterval(50);
 
@@ -115,13 +123,6 @@ class Demo {
                               base::Deadline::after(clock_, kOrderTimeoutMs));
   }
 
-  static absl::StatusOr<json::Value> body_of(absl::StatusOr<AdminResponse> response) {
-    if (!response.ok()) return response.status();
-    if (response->ok()) return std::move(response->body);
-    return absl::UnavailableError(std::to_string(response->status) + " " +
-                                  text_at(response->body, "/code"));
-  }
-
   static absl::StatusOr<json::Value> read_fulfilment(AdminClient& admin, const json::Value& order) {
     return body_of(admin.get("/orders/" + text_at(order, "/id") + "/fulfilment"));
   }
@@ -196,12 +197,12 @@ std::vector<DemoStep> fulfilment_steps(const Demo& shoppers, AdminClient& admin)
 }
 
 // Returns 0 if every timeline is complete and valid.
-int check_timelines(const AdminOptions& shop, const std::vector<std::string>& order_ids,
-                    const base::Clock& clock, terminal::Console& console) {
-  const auto admin = find_admin(shop, clock);
+int check_timelines(Shop& shop, const std::vector<std::string>& order_ids, const base::Clock& clock,
+                    terminal::Console& console) {
+  const auto admin = shop.admin();
   if (!admin.ok()) return terminal::fail(admin.status());
-  const auto report =
-      check_causality(*admin, order_ids, "", clock, base::Deadline::after(clock, kOrderTimeoutMs));
+  const auto report = check_causality((*admin)->target(), order_ids, "", clock,
+                                      base::Deadline::after(clock, kOrderTimeoutMs));
   if (!report.ok()) return terminal::fail(report.status());
   console.line(causality_summary(*report));
   for (const std::string& problem : report->problems) console.line(problem);
@@ -210,45 +211,46 @@ int check_timelines(const AdminOptions& shop, const std::vector<std::string>& or
 }
 
 struct DemoTarget {
-  platform::Address address;
+  std::string url;
   std::string database;
 };
 
-absl::StatusOr<DemoTarget> find_demo_target(const DemoOptions& options) {
-  if (options.shop.url.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto local,
-        platform::running_endpoints(platform::StateDir(options.shop.state),
-                                    "pass --url URL, and --smoke or --database URL"));
-    return DemoTarget{{local.http_host(), local.http_port_of(1)}, local.database};
+absl::StatusOr<DemoTarget> find_demo_target(Shop& shop, const DemoOptions& options) {
+  if (shop.url.empty()) {
+    shop.database.clear();  // It applies only to --url.
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto local,
+                               shop.local("pass --url URL, and --smoke or --database URL"));
+    return DemoTarget{local.http_url(), local.database};
   }
-  if (options.shop.url.starts_with("https://"))
-    return absl::InvalidArgumentError(
-        "the demo does not support HTTPS; pass the http:// URL of an orchestrator behind the "
-        "proxy");
-  if (!options.smoke && !options.payments && options.database.empty())
-    return absl::InvalidArgumentError(
+  if (!options.smoke && !options.payments && shop.database.empty())
+    return exit_error(
+        kExitUsage,
         "the demo checks stock and payments in the database; pass --database URL, or --smoke");
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto address, platform::parse_address(options.shop.url));
-  return DemoTarget{address, options.database};
+  return DemoTarget{shop.url, shop.database};
 }
 
 // Runs the steps, prints their results and returns the exit code.
-int run_steps(const std::vector<DemoStep>& steps, terminal::Console& console) {
+int run_steps(const Shop& shop, const std::vector<DemoStep>& steps, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
+  json::Array items;
   int differences = 0;
   for (const DemoStep& step : steps) {
     const absl::StatusOr<std::string> result = step.run();
     const std::string actual = result.ok() ? *result : base::str(result.status().message());
     const bool same = actual == step.expected;
     differences += same ? 0 : 1;
+    items.push_back(
+        json::Object{{"scenario", step.name}, {"expected", step.expected}, {"actual", actual}});
     rows.push_back(
         {{step.name},
          {step.expected},
          {actual, same ? terminal::Colour::kPlain : terminal::Colour::kRed},
          {same ? "ok" : "FAILED", same ? terminal::Colour::kGreen : terminal::Colour::kRed}});
   }
-  console.table({"scenario", "expected", "actual", "result"}, rows);
+  if (shop.as_json)
+    print_json(json::Object{{"items", items}});
+  else
+    console.table({"scenario", "expected", "actual", "result"}, rows);
   if (differences == 0) return 0;
   return terminal::fail(std::to_string(differences) + " of " + std::to_string(rows.size()) +
                         " scenarios failed");
@@ -256,10 +258,10 @@ int run_steps(const std::vector<DemoStep>& steps, terminal::Console& console) {
 
 constexpr auto kSandbox = shop::PaymentProvider::kSandbox;
 
-int check_payments(const DemoOptions& options, ShopClient& client, const base::Clock& clock,
-                   base::Random& random, terminal::Console& console) {
+Outcome check_payments(Shop& shop, const DemoOptions& options, ShopClient& client,
+                       const base::Clock& clock, base::Random& random, terminal::Console& console) {
   const auto provider = read_payment_provider(client);
-  if (!provider.ok()) return terminal::fail(provider.status());
+  if (!provider.ok()) return mark_unavailable(provider.status());
   if (*provider == shop::PaymentProvider::kStripeLive)
     return terminal::fail("this shop uses Stripe's live mode; run the check with test keys");
   console.line(*provider == kSandbox ? "provider: the sandbox; Stripe is not contacted"
@@ -272,12 +274,47 @@ int check_payments(const DemoOptions& options, ShopClient& client, const base::C
   shopper.country = options.country;
   shopper.postal_code = options.postal_code;
   shopper.region = options.region;
-  if (const int failed = run_steps(payment_steps(client, shopper, clock, random), console))
+  if (const int failed = run_steps(shop, payment_steps(client, shopper, clock, random), console))
     return failed;
-  if (options.shop.url.empty())
-    return audit_command({.state = options.shop.state, .wait_s = options.wait_s}) == 0 ? 0 : 1;
+  if (shop.url.empty()) return audit_command(shop, {.wait_ms = options.wait_ms});
   console.line("not checked: the provider's ledger; run 'bookstore audit'");
   return 0;
+}
+
+// Places real orders. Succeeds if all results are as expected and, with `check_causality`, every
+// order's event timeline is complete and has valid vector clocks. Without a token, no order is
+// shipped or refunded.
+Outcome run_demo(Shop& shop, const DemoOptions& options) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const DemoTarget target, find_demo_target(shop, options));
+  const base::SystemClock clock;
+  base::SystemRandom random;
+  ShopClient client(target.url, shop.ca_file, target.database, clock);
+  terminal::Console console(shop.as_json ? stderr : stdout);
+  if (options.payments) return check_payments(shop, options, client, clock, random, console);
+  if (options.smoke) {
+    const auto order_id =
+        buy_one_book(client, clock, random, base::Deadline::after(clock, options.wait_ms));
+    if (!order_id.ok()) return mark_unavailable(order_id.status());
+    if (order_id->empty())
+      return shop.print(json::Object{{"order_id", nullptr}},
+                        "a book is in stock; no order was placed, as the shop uses Stripe");
+    return shop.print(json::Object{{"order_id", *order_id}}, "order " + *order_id + " completed");
+  }
+  const auto provider = read_payment_provider(client);
+  if (!provider.ok()) return mark_unavailable(provider.status());
+  if (*provider != kSandbox)
+    return terminal::fail("this shop uses Stripe, which takes no card numbers; add --payments");
+  std::vector<std::string> order_ids;
+  std::vector<DemoStep> steps = demo_steps(client, clock, random, &order_ids);
+  const auto admin = shop.admin();
+  if (admin.ok()) {
+    std::ranges::move(fulfilment_steps({client, clock, random, &order_ids}, **admin),
+                      std::back_inserter(steps));
+  }
+  if (const int failed = run_steps(shop, steps, console)) return failed;
+  if (!admin.ok())
+    console.line("not run: the shipment and the refund; " + base::str(admin.status().message()));
+  return options.check_causality ? check_timelines(shop, order_ids, clock, console) : kExitSuccess;
 }
 
 }  // namespace
@@ -323,39 +360,27 @@ std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, bas
   };
 }
 
-int demo(const DemoOptions& options) {
-  const auto target = find_demo_target(options);
-  if (!target.ok()) return terminal::fail(target.status());
-  const base::SystemClock clock;
-  base::SystemRandom random;
-  ShopClient shop(target->address, target->database, clock);
-  terminal::Console console(stdout);
-  if (options.payments) return check_payments(options, shop, clock, random, console);
-  // A shop that is not ready yet fails or is retried below.
-  const bool sandbox = read_payment_provider(shop).value_or(kSandbox) == kSandbox;
-  if (!sandbox && !options.smoke)
-    return terminal::fail("this shop uses Stripe, which takes no card numbers; add --payments");
-  if (options.smoke) {
-    const auto order_id =
-        buy_one_book(shop, clock, random,
-                     base::Deadline::after(clock, base::DurationMs{options.wait_s} * 1'000));
-    if (!order_id.ok()) return terminal::fail(order_id.status());
-    console.line(order_id->empty()
-                     ? "a book is in stock; no order was placed, as the shop uses Stripe"
-                     : "order " + *order_id + " completed");
-    return 0;
-  }
-  std::vector<std::string> order_ids;
-  std::vector<DemoStep> steps = demo_steps(shop, clock, random, &order_ids);
-  auto admin = connect(options.shop);
-  if (admin.ok()) {
-    std::ranges::move(fulfilment_steps({shop, clock, random, &order_ids}, *admin),
-                      std::back_inserter(steps));
-  }
-  if (const int failed = run_steps(steps, console)) return failed;
-  if (!admin.ok())
-    console.line("not run: the shipment and the refund; " + base::str(admin.status().message()));
-  return options.check_causality ? check_timelines(options.shop, order_ids, clock, console) : 0;
+void add_demo(CommandLine& line) {
+  auto& options = line.make<DemoOptions>();
+  CLI::App* const command =
+      line.add("demo", kUsesApi | kDatabase, [&](Shop& shop) { return run_demo(shop, options); });
+  command->add_flag("--check-causality", options.check_causality,
+                    "also verify the vector clocks in each order's timeline");
+  command->add_flag("--smoke", options.smoke, "only buy one book; needs no database or token")
+      ->excludes("--check-causality");
+  add_duration(*command, "--wait", options.wait_ms,
+               "with --smoke: retry for up to this long (default: 1m)");
+  CLI::Option* const payments = command
+                                    ->add_flag("--payments", options.payments,
+                                               "pay with Stripe's test cards, then run the audit")
+                                    ->excludes("--smoke", "--check-causality");
+  command->add_option("--country", options.country, "the buyer's country (default: DE)")
+      ->needs(payments);
+  command
+      ->add_option("--postal-code", options.postal_code, "the buyer's postal code (default: 10115)")
+      ->needs(payments);
+  command->add_option("--region", options.region, "the buyer's state or province")->needs(payments);
+  command->footer("The demo places real orders, which reduce stock. It can be run repeatedly.");
 }
 
 }  // namespace bookstore::cli

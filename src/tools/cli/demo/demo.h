@@ -1,12 +1,10 @@
 #pragma once
 
-#include <filesystem>
 #include <functional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cli/admin_client.h"
 #include "cli/demo/shop_client.h"
 #include "shop/payment_provider.h"
 
@@ -40,19 +38,5 @@ absl::StatusOr<shop::PaymentProvider> read_payment_provider(ShopClient& shop);
 // must outlive the steps.
 std::vector<DemoStep> payment_steps(ShopClient& shop, const Shopper& shopper,
                                     const base::Clock& clock, base::Random& random);
-
-struct DemoOptions {
-  AdminOptions shop;     // without a token, no order is shipped or refunded
-  std::string database;  // of the shop at `shop.url`
-  bool check_causality = false;
-  bool smoke = false;  // only call buy_one_book(), for up to `wait_s`
-  int wait_s = 60;
-  bool payments = false;  // run payment_steps() with this address, and then a local audit
-  std::string country = "DE", postal_code = "10115", region = {};
-};
-// Runs the steps, which places real orders. Returns 0 if all results are as expected and, with
-// `check_causality`, every order's event timeline is complete and has valid vector clocks.
-// Otherwise returns 1.
-int demo(const DemoOptions& options);
 
 }  // namespace bookstore::cli

@@ -91,13 +91,12 @@ std::string checkout_body(const Shopper& shopper, const CheckoutLine& line,
 
 ShopClient::ShopClient(const platform::Endpoints& endpoints, const base::Clock& clock,
                        int orchestrator)
-    : ShopClient({endpoints.http_host(), endpoints.http_port_of(orchestrator)}, endpoints.database,
-                 clock) {}
+    : ShopClient(endpoints.http_url(orchestrator), "", endpoints.database, clock) {}
 
-ShopClient::ShopClient(const platform::Address& address, const std::string& database,
-                       const base::Clock& clock)
+ShopClient::ShopClient(const std::string& url, const std::string& ca_file,
+                       const std::string& database, const base::Clock& clock)
     : clock_(clock),
-      client_(address.host, address.port, clock),
+      client_(url, http::UserAgentOptions{.ca_file = ca_file}, clock),
       pool_({.conninfo = database, .connections_max = 1}, clock) {}
 
 absl::StatusOr<http::Response> ShopClient::list_books_in_stock() {

@@ -51,8 +51,9 @@ class ShopClient {
  public:
   // `orchestrator` is the instance to use, starting at 1. `clock` must outlive the client.
   ShopClient(const platform::Endpoints& endpoints, const base::Clock& clock, int orchestrator = 1);
-  // `database` is needed only by the methods that read stock and captures.
-  ShopClient(const platform::Address& address, const std::string& database,
+  // `url` and `ca_file` are as in AdminTarget. `database` is needed only by the methods that read
+  // stock and captures.
+  ShopClient(const std::string& url, const std::string& ca_file, const std::string& database,
              const base::Clock& clock);
 
   // Sets a listener that is called for every response; see http::Client.

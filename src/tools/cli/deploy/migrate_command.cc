@@ -1,4 +1,3 @@
-#include <CLI/CLI.hpp>
 #include <chrono>
 #include <memory>
 #include <thread>
@@ -6,9 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "cli/command_summary.h"
-#include "cli/common_options.h"
-#include "cli/deploy/deploy_commands.h"
+#include "cli/commands.h"
 #include "json/json.h"
 #include "platform/postgres/embedded_postgres.h"
 #include "platform/postgres/schema.h"
@@ -36,39 +33,39 @@ constexpr char kMigrateFooter[] =
     "and the owner needs CREATEROLE. A name that is not 1 to 50 lower-case letters, digits and\n"
     "underscores is replaced by bookstore_HASH.\n"
     "Without that option, all services must use the owner's role.\n"
-    "'up' migrates the database of its state folder itself.\n"
-    "Exit codes: 0 the database is ready, non-zero otherwise.\n\n"
+    "'up' migrates the database of its state folder itself.\n\n"
     "Example:\n"
     "  bookstore migrate --database postgresql://bookstore@db/bookstore \\\n"
     "    --database-password-file secrets/database/owner.password --role-passwords "
     "secrets/database";
 
 struct MigrateOptions {
-  std::string database;
   std::filesystem::path role_passwords;
   bool sample_catalogue = false;
-  int wait_s = 0;
-  bool as_json = false;
+  base::DurationMs wait_ms = 0;
 };
 
 absl::StatusOr<std::unique_ptr<postgres::Connection>> wait_for_database_server(
-    const MigrateOptions& options, terminal::Console& console, const base::Clock& clock) {
-  const auto deadline = base::Deadline::after(clock, base::DurationMs{options.wait_s} * 1'000);
+    const Shop& shop, const MigrateOptions& options, terminal::Console& console,
+    const base::Clock& clock) {
+  const auto deadline = base::Deadline::after(clock, options.wait_ms);
   for (absl::Status reported;;) {
     auto connection = postgres::Connection::open(
-        options.database, clock, base::Deadline::after(clock, kMigrateConnectTimeoutMs));
-    if (connection.ok() || deadline.passed(clock)) return connection;
+        shop.database, clock, base::Deadline::after(clock, kMigrateConnectTimeoutMs));
+    if (connection.ok()) return connection;
+    if (deadline.passed(clock)) return mark_unavailable(connection.status());
     if (std::exchange(reported, connection.status()) != connection.status())
       console.line("waiting for the " + base::str(reported.message()));
     std::this_thread::sleep_for(std::chrono::milliseconds(kMigrateConnectPauseMs));
   }
 }
 
-absl::StatusOr<postgres::MigrationReport> run_migrate(const MigrateOptions& options,
+absl::StatusOr<postgres::MigrationReport> run_migrate(const Shop& shop,
+                                                      const MigrateOptions& options,
                                                       terminal::Console& console) {
   const base::SystemClock clock;
-  const std::string& url = options.database;
-  if (url.empty()) return absl::InvalidArgumentError("--database is empty; give a PostgreSQL URL");
+  const std::string& url = shop.database;
+  if (url.empty()) return exit_error(kExitUsage, "--database is empty; give a PostgreSQL URL");
   BOOKSTORE_RETURN_IF_ERROR(postgres::check_conninfo(url));
   platform::RoleSettings roles;
   roles.on_password_change = [&console](const std::string& role) {
@@ -79,7 +76,8 @@ absl::StatusOr<postgres::MigrationReport> run_migrate(const MigrateOptions& opti
     BOOKSTORE_ASSIGN_OR_RETURN(roles.passwords,
                                platform::read_role_passwords(options.role_passwords));
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto lock, wait_for_database_server(options, console, clock));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lock,
+                             wait_for_database_server(shop, options, console, clock));
   const auto deadline = [&] {
     return base::Deadline::after(clock, platform::kMigrationsTimeoutMs);
   };
@@ -99,11 +97,11 @@ absl::StatusOr<postgres::MigrationReport> run_migrate(const MigrateOptions& opti
   return report;
 }
 
-int migrate_main(const MigrateOptions& options) {
-  terminal::Console console(options.as_json ? stderr : stdout);
-  const auto report = run_migrate(options, console);
+Outcome migrate_main(const Shop& shop, const MigrateOptions& options) {
+  terminal::Console console(shop.as_json ? stderr : stdout);
+  const auto report = run_migrate(shop, options, console);
   console.end_progress();
-  if (!report.ok()) return terminal::fail(report.status());
+  if (!report.ok()) return report.status();
   console.line(absl::StrCat(
       "the database has schema version ", report->version,
       report->newer
@@ -113,29 +111,25 @@ int migrate_main(const MigrateOptions& options) {
       {"schema_version", report->version},
       {"newer", report->newer},
       {"applied", json::Array(report->applied.begin(), report->applied.end())}};
-  if (options.as_json) std::puts(json::write(summary).c_str());
+  if (shop.as_json) print_json(summary);
   return 0;
 }
 
 }  // namespace
 
-void add_migrate(CLI::App& app, int& exit_code) {
-  const auto options = std::make_shared<MigrateOptions>();
-  CLI::App* const command = app.add_subcommand("migrate", command_summary("migrate"));
-  command->add_option("--database", options->database, "the shop's database (libpq URL)")
-      ->required()
-      ->type_name("URL");
+void add_migrate(CommandLine& line) {
+  auto& options = line.make<MigrateOptions>();
+  CLI::App* const command = line.add("migrate", kDatabase | kJson,
+                                     [&](Shop& shop) { return migrate_main(shop, options); });
   command
-      ->add_option("--role-passwords", options->role_passwords,
+      ->add_option("--role-passwords", options.role_passwords,
                    "create a role per service, with the passwords that 'secrets' wrote")
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
-  command->add_flag("--sample-catalogue", options->sample_catalogue,
+  command->add_flag("--sample-catalogue", options.sample_catalogue,
                     "load the sample books if the catalogue is empty and was never live");
-  add_wait_option(*command, options->wait_s, "wait up to this long for the server");
-  command->add_flag("--json", options->as_json,
-                    "print the result as JSON, and the messages to stderr");
-  command->callback([options, &exit_code] { exit_code = migrate_main(*options); });
+  command->get_option("--database")->required();
+  add_duration(*command, "--wait", options.wait_ms, "wait up to this long for the server");
   command->footer(kMigrateFooter);
 }
 

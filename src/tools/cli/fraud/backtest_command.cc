@@ -1,13 +1,12 @@
 #include <algorithm>
 #include <cstdio>
-#include <memory>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "cli/commands.h"
 #include "cli/fraud/backtest_report.h"
-#include "cli/fraud/fraud_command.h"
 #include "cli/fraud/past_orders.h"
 #include "fraud_detection/evaluation/baselines.h"
 #include "fraud_detection/learning/model_file.h"
@@ -30,8 +29,8 @@ struct BacktestOptions {
 // One run of `fraud backtest`.
 class Backtest {
  public:
-  Backtest(const BacktestOptions& options, PastOrders& past)
-      : options_(options), past_(past), current_{.rules = past.rules} {}
+  Backtest(const Shop& shop, const BacktestOptions& options, PastOrders& past)
+      : shop_(shop), options_(options), past_(past), current_{.rules = past.rules} {}
 
   absl::Status run() {
     if (past_.pool != nullptr) BOOKSTORE_RETURN_IF_ERROR(read_stored_models());
@@ -45,9 +44,8 @@ class Backtest {
     add_notes();
     BOOKSTORE_RETURN_IF_ERROR(write_plot(options_.plot, threshold_chart));
     BOOKSTORE_RETURN_IF_ERROR(write_plot(options_.baselines_plot, baseline_chart));
-    const std::string output = options_.input.shop.as_json
-                                   ? json::write(backtest_json(report_)) + "\n"
-                                   : backtest_text(report_);
+    const std::string output =
+        shop_.as_json ? json::write(backtest_json(report_)) + "\n" : backtest_text(report_);
     std::fputs(output.c_str(), stdout);
     return absl::OkStatus();
   }
@@ -59,9 +57,8 @@ class Backtest {
   base::DurationMs label_delay_ms() const { return options_.input.label_delay_ms(); }
 
   absl::Status read_stored_models() {
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto models,
-        fraud_detection::store::read_models(*past_.pool, fraud_store_deadline(*past_.pool)));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto models,
+                               fraud_detection::store::read_models(*past_.pool, shop_.deadline()));
     const bool shadow_is_candidate = options_.candidate_file.empty() && options_.train_days == 0;
     for (const auto& stored : models) {
       const bool active = stored.state == contracts::fraud::MODEL_STATE_ACTIVE;
@@ -238,6 +235,7 @@ class Backtest {
     return base::write_file(file, draw(report_));
   }
 
+  const Shop& shop_;
   const BacktestOptions& options_;
   PastOrders& past_;
   Policy current_;
@@ -251,50 +249,51 @@ class Backtest {
 constexpr char kBacktestHelp[] =
     "Scores past orders with the current scorer and a candidate, and changes nothing. The\n"
     "candidate is FILE, --model, a model from --train-days, or else the shadow model. With\n"
-    "--events, no platform is needed and the current scorer is the rules.\n"
-    "Exit codes: 0 success, 1 failure.\n\n"
+    "--events, no platform is needed and the current scorer is the rules.\n\n"
     "Examples:\n"
     "  ./bookstore fraud backtest new_rules.json --days 90 --plot thresholds.svg\n"
     "  ./bookstore fraud backtest --events orders.csv --days 7 --train-days 7 "
     "--skip-known-cards\n\n";
 
+absl::Status fraud_backtest(Shop& shop, const BacktestOptions& options) {
+  if (options.train_days > 0 && !options.input.from_ms && options.input.days == 0)
+    return exit_error(kExitUsage, "--train-days: select the test period with --from or --days");
+  BOOKSTORE_ASSIGN_OR_RETURN(PastOrders past, open_past_orders(shop, options.input));
+  return Backtest(shop, options, past).run();
+}
+
 }  // namespace
 
-void add_fraud_backtest(CLI::App& fraud, int& exit_code) {
-  const auto options = std::make_shared<BacktestOptions>();
-  CLI::App& command = *fraud.add_subcommand("backtest", "Test rules or a model on past orders");
+void add_fraud_backtest(CommandLine& line, CLI::App* fraud) {
+  auto& options = line.make<BacktestOptions>();
+  CLI::App& command =
+      *line.add(fraud, "backtest", "Test rules or a model on past orders", kUsesDatabase,
+                [&](Shop& shop) { return fraud_backtest(shop, options); });
   CLI::Option* const file =
-      command.add_option("file", options->candidate_file, "rules file or model file to test")
+      command.add_option("file", options.candidate_file, "rules file or model file to test")
           ->type_name("FILE");
-  options->input.declare(command);
+  options.input.declare(command);
   CLI::Option* const version =
-      command.add_option("--model", options->candidate_version, "test this stored model")
+      command.add_option("--model", options.candidate_version, "test this stored model")
           ->type_name("VERSION")
           ->excludes(file, "--events");
   command
-      .add_option("--train-days", options->train_days,
+      .add_option("--train-days", options.train_days,
                   "test a model trained on N days that end one label delay before the test")
       ->check(CLI::Range(1, 36'500).description(""))
       ->type_name("N")
       ->excludes(file, version);
-  command.add_flag("--skip-known-cards", options->skip_known_cards,
+  command.add_flag("--skip-known-cards", options.skip_known_cards,
                    "omit a card after the day on which its fraud became known");
-  command.add_option("--changes", options->changes, "number of changed orders to list")
+  command.add_option("--changes", options.changes, "number of changed orders to list")
       ->capture_default_str()
       ->check(CLI::Range(0, 1'000'000).description(""))
       ->type_name("N");
-  command.add_option("--plot", options->plot, "draw precision and recall against the threshold")
+  command.add_option("--plot", options.plot, "draw precision and recall against the threshold")
       ->type_name("FILE.svg");
-  command
-      .add_option("--plot-baselines", options->baselines_plot, "draw the ranking of each scorer")
+  command.add_option("--plot-baselines", options.baselines_plot, "draw the ranking of each scorer")
       ->type_name("FILE.svg");
   command.footer(std::string(kBacktestHelp) + fraud_detection::kEventFileHelp);
-  command.callback([options, &exit_code] {
-    if (options->train_days > 0 && !options->input.from_ms && options->input.days == 0)
-      throw CLI::ValidationError("--train-days", "select the test period with --from or --days");
-    exit_code = with_past_orders(options->input,
-                                 [&](PastOrders& past) { return Backtest(*options, past).run(); });
-  });
 }
 
 }  // namespace bookstore::cli

@@ -71,7 +71,6 @@ absl::Status read_event_file(const PastOrderOptions& options, PastOrders& past) 
 }  // namespace
 
 void PastOrderOptions::declare(CLI::App& command) {
-  shop.declare(command);
   CLI::Option* const events_option =
       command.add_option("--events", events, "use a file of events instead of the shop's orders")
           ->type_name("FILE");
@@ -94,25 +93,20 @@ void PastOrderOptions::declare(CLI::App& command) {
   command.add_option("--days", days, "number of days to use; without --from, the latest ones")
       ->check(CLI::Range(1, 36'500).description(""))
       ->type_name("N");
-  command
-      .add_option("--label-delay", label_delay_days,
-                  "days until a fraud becomes known (default: 30, or 7 with --events)")
-      ->check(CLI::Range(0, 365).description(""))
-      ->type_name("DAYS");
-  declare_current_rules(command);
-  add_cost_options(command, training);
-}
-
-void PastOrderOptions::declare_current_rules(CLI::App& command) {
+  add_duration(command, "--label-delay", given_label_delay_ms,
+               "time until a fraud becomes known (default: 30d, or 7d with --events)",
+               {.max = "365d", .default_unit = "d"});
   command
       .add_option("--current-rules", current_rules,
                   "rules file that the service runs (default: the built-in rules)")
       ->envname("BOOKSTORE_FRAUD_RULES")
       ->type_name("FILE");
+  add_cost_options(command, training);
 }
 
 base::DurationMs PastOrderOptions::label_delay_ms() const {
-  return label_delay_days.value_or(events.empty() ? 30 : 7) * kDayMs;
+  if (given_label_delay_ms >= 0) return given_label_delay_ms;
+  return (events.empty() ? 30 : 7) * kDayMs;
 }
 
 fraud_detection::Period PastOrderOptions::period(base::WallMs end_ms) const {
@@ -144,23 +138,19 @@ absl::StatusOr<std::vector<fraud_detection::Example>> PastOrders::read(
   return fraud_detection::store::examples_of(orders);
 }
 
-int with_past_orders(const PastOrderOptions& options,
-                     const std::function<absl::Status(PastOrders&)>& work) {
+absl::StatusOr<PastOrders> open_past_orders(Shop& shop, const PastOrderOptions& options) {
   const auto rules = options.current_rules.empty()
                          ? fraud_detection::built_in_rules()
                          : fraud_detection::read_rules(options.current_rules);
-  if (!rules.ok()) return terminal::fail(rules.status());
+  if (!rules.ok()) return rules.status();
   PastOrders past{.rules = *rules};
   if (options.events.empty()) {
-    return options.shop.run([&](postgres::Pool& pool, base::Deadline) {
-      past.pool = &pool;
-      past.end_ms = end_of_day_ms(pool.clock().wall_ms());
-      return work(past);
-    });
+    BOOKSTORE_ASSIGN_OR_RETURN(past.pool, shop.pool());
+    past.end_ms = end_of_day_ms(past.pool->clock().wall_ms());
+  } else {
+    BOOKSTORE_RETURN_IF_ERROR(read_event_file(options, past));
   }
-  absl::Status status = read_event_file(options, past);
-  if (status.ok()) status = work(past);
-  return status.ok() ? 0 : terminal::fail(status);
+  return past;
 }
 
 ShownStep::ShownStep(const std::string& description, uint64_t step, uint64_t steps) {
@@ -177,10 +167,6 @@ absl::StatusOr<fraud_detection::Model> find_stored_model(
   if (model.ok()) return model;
   return absl::DataLossError(
       absl::StrCat("the stored model '", version, "' is invalid: ", model.status().message()));
-}
-
-base::Deadline fraud_store_deadline(const postgres::Pool& pool) {
-  return base::Deadline::after(pool.clock(), 30'000);
 }
 
 std::string format_utc_date(base::WallMs time_ms) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cli/operators/operator_commands.h"
+#include "cli/command_line.h"
 #include "fraud_detection/evaluation/periods.h"
 #include "fraud_detection/learning/events.h"
 #include "fraud_detection/learning/training.h"
@@ -19,17 +19,15 @@
 namespace bookstore::cli {
 
 struct PastOrderOptions {
-  OperatorCommandOptions shop;
   std::filesystem::path events;  // if empty, the shop's orders are used
   fraud_detection::EventFileOptions file;
   std::filesystem::path current_rules;  // if empty, the built-in rules
   std::optional<base::WallMs> from_ms;
-  int64_t days = 0;  // 0: no limit
-  std::optional<int64_t> label_delay_days;
+  int64_t days = 0;                            // 0: no limit
+  base::DurationMs given_label_delay_ms = -1;  // negative: the default for the source
   fraud_detection::TrainingOptions training;
 
   void declare(CLI::App& command);
-  void declare_current_rules(CLI::App& command);
   base::DurationMs label_delay_ms() const;
   // Returns the period that --from and --days select among the orders before `end_ms`.
   fraud_detection::Period period(base::WallMs end_ms) const;
@@ -48,9 +46,8 @@ struct PastOrders {
                                                              base::DurationMs label_delay_ms);
 };
 
-// Opens the selected source and calls `work`. Returns the exit code, after printing any error.
-int with_past_orders(const PastOrderOptions& options,
-                     const std::function<absl::Status(PastOrders&)>& work);
+// Opens the selected source. `shop` must outlive the result.
+absl::StatusOr<PastOrders> open_past_orders(Shop& shop, const PastOrderOptions& options);
 
 // Shows on a terminal that step `step` (from 0) of `steps` is running, until it is destroyed.
 class ShownStep {
@@ -65,9 +62,6 @@ class ShownStep {
 // Returns the model with this version. The error of an unknown or invalid model names the version.
 absl::StatusOr<fraud_detection::Model> find_stored_model(
     const std::vector<fraud_detection::store::StoredModel>& models, const std::string& version);
-
-// Returns the deadline of one statement that starts now.
-base::Deadline fraud_store_deadline(const postgres::Pool& pool);
 
 // Returns YYYY-MM-DD in UTC.
 std::string format_utc_date(base::WallMs time_ms);

@@ -1,10 +1,10 @@
-#include "cli/local/keys_command.h"
+// `keys list`, `rotate` and `retire` change only key files, which running services reload, so they
+// work whether the shop is running or stopped.
 
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include <CLI/CLI.hpp>
 #include <chrono>
 #include <filesystem>
 #include <functional>
@@ -17,7 +17,7 @@
 #include "base/bytes.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "cli/command_summary.h"
+#include "cli/commands.h"
 #include "cli/operators/record_command.h"
 #include "json/json.h"
 #include "keys/platform_key.h"
@@ -33,32 +33,29 @@ namespace bookstore::cli {
 namespace {
 
 // Services reload their key file twice per second (process/file_watch.h).
-constexpr int kActivationDelaySeconds = 5;
+constexpr base::DurationMs kActivationDelayMs = 5'000;
 constexpr base::DurationMs kResetTimeoutMs = 30'000;
 
 constexpr char kKeysFooter[] =
     "The newest active version of the platform key signs customer tokens and console sessions.\n"
     "Older versions verify them until they are retired. Idempotency keys are not affected.\n"
     "Running services reload the files within a second. Back up platform.key after each change.\n"
-    "With several hosts, choose a --delay that is long enough to copy the file to each of them.\n"
-    "Exit codes: 0 success, 1 otherwise.\n\n"
+    "With several hosts, choose a --delay that is long enough to copy the file to each of them.\n\n"
     "Examples:\n"
     "  ./bookstore keys rotate\n"
     "  ./bookstore keys retire 1   # 30 days later, when its tokens have expired\n"
     "  ./bookstore keys rotate --fraud --wait && ./bookstore keys retire   # after a leak";
 
 struct KeysOptions {
-  std::filesystem::path state = platform::default_state_folder();
+  const Shop* shop = nullptr;
   std::filesystem::path key_file;  // if empty, the state folder's
-  std::string database;
-  bool as_json = false;
-  int delay_seconds = kActivationDelaySeconds;
+  base::DurationMs delay_ms = kActivationDelayMs;
   bool wait = false;
   bool fraud = false;
   std::vector<uint32_t> versions;
 
   std::filesystem::path file() const {
-    return key_file.empty() ? platform::StateDir(state).key_file() : key_file;
+    return key_file.empty() ? platform::StateDir(shop->state).key_file() : key_file;
   }
   // `secrets` puts the fraud key into the folder of its own role.
   std::filesystem::path fraud_file() const {
@@ -122,9 +119,10 @@ absl::StatusOr<std::string> change_key_files(const KeysOptions& options, const K
 absl::Status change_keys(const KeysOptions& options, const std::string& action,
                          const KeyChange& change) {
   const absl::StatusOr<std::string> changed = change_key_files(options, change);
-  std::string database = options.database;
+  std::string database = options.shop->database;
   if (database.empty() && options.key_file.empty()) {
-    const auto endpoints = platform::read_endpoints(platform::StateDir(options.state).endpoints());
+    const auto endpoints =
+        platform::read_endpoints(platform::StateDir(options.shop->state).endpoints());
     if (endpoints.ok()) database = endpoints->database;
   }
   if (!database.empty()) record_command(database, action, changed.value_or(""), changed.ok());
@@ -135,9 +133,9 @@ absl::Status change_keys(const KeysOptions& options, const std::string& action,
 absl::Status check_key_source(const KeysOptions& options) {
   std::error_code error;
   if (!options.key_file.empty() || keys::platform_key_is_in_environment() ||
-      exists(options.state, error) || error)
+      exists(options.shop->state, error) || error)
     return absl::OkStatus();
-  return absl::NotFoundError(options.state.string() +
+  return absl::NotFoundError(options.shop->state.string() +
                              " does not exist; pass --state DIR, or --key-file with "
                              "orchestrator/platform.key in the folder that 'secrets' wrote");
 }
@@ -162,7 +160,7 @@ int list_keys(const KeysOptions& options) {
     rows.push_back({{std::to_string(version.number)}, {state}, {from}});
   }
   terminal::Console console(stdout);
-  if (options.as_json) {
+  if (options.shop->as_json) {
     console.line(json::write(json::Object{{"versions", std::move(versions)}}));
   } else {
     console.table({"version", "state", "signs from"}, rows);
@@ -171,8 +169,7 @@ int list_keys(const KeysOptions& options) {
 }
 
 int rotate_keys(const KeysOptions& options) {
-  const base::WallMs signs_from_ms =
-      base::SystemClock().wall_ms() + base::DurationMs{options.delay_seconds} * 1'000;
+  const base::WallMs signs_from_ms = base::SystemClock().wall_ms() + options.delay_ms;
   const absl::Status status = change_keys(
       options, "keys.rotate", [&](keys::PlatformKey& key) -> absl::StatusOr<std::string> {
         BOOKSTORE_RETURN_IF_ERROR(key.add_version(
@@ -181,8 +178,8 @@ int rotate_keys(const KeysOptions& options) {
                             options.fraud ? " and the fraud key" : "");
       });
   if (!status.ok()) return terminal::fail(status);
-  if (options.wait) std::this_thread::sleep_for(std::chrono::seconds(options.delay_seconds));
-  terminal::Console(options.as_json ? stderr : stdout)
+  if (options.wait) std::this_thread::sleep_for(std::chrono::milliseconds(options.delay_ms));
+  terminal::Console(options.shop->as_json ? stderr : stdout)
       .line(absl::StrCat(
           "Added a version to ", options.file().string(), "; back up that file now.",
           options.fraud ? " Replaced the fraud key; the fraud counters restart, and existing fraud "
@@ -209,8 +206,9 @@ int retire_keys(const KeysOptions& options) {
 absl::Status reset_key(const KeysOptions& options) {
   const base::SystemClock clock;
   const auto deadline = base::Deadline::after(clock, kResetTimeoutMs);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
-                             postgres::Connection::open(options.database, clock, deadline));
+  auto opened = postgres::Connection::open(options.shop->database, clock, deadline);
+  if (!opened.ok()) return mark_unavailable(opened.status());
+  const auto connection = *std::move(opened);
   BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*connection, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string stored,
                              platform::stored_key_check(*connection, deadline));
@@ -223,24 +221,21 @@ absl::Status reset_key(const KeysOptions& options) {
   platform::StopSignal stop;
   const absl::Status status =
       platform::reset_platform_key(*connection, options.key_file, console, stop);
-  record_command(options.database, "keys.reset", "", status.ok());
+  record_command(options.shop->database, "keys.reset", "", status.ok());
   return status;
 }
 
-void add_keys_reset(CLI::App& keys, const std::shared_ptr<KeysOptions>& options,
-                    const std::shared_ptr<int>& exit_code) {
+void add_keys_reset(CommandLine& line, CLI::App* keys, KeysOptions& options) {
   CLI::App* const reset =
-      keys.add_subcommand("reset", "Bind the database to a new key after the key was lost");
-  reset->add_option("--key-file", options->key_file, "the new key; created if it is missing")
+      line.add(keys, "reset", "Bind the database to a new key after the key was lost", kDatabase,
+               [&](Shop& shop) {
+                 options.shop = &shop;
+                 return reset_key(options);
+               });
+  reset->add_option("--key-file", options.key_file, "the new key; created if it is missing")
       ->required()
       ->type_name("FILE");
-  reset->add_option("--database", options->database, "the shop's database (libpq URL)")
-      ->required()
-      ->type_name("URL");
-  reset->callback([=] {
-    const absl::Status status = reset_key(*options);
-    *exit_code = status.ok() ? 0 : terminal::fail(status);
-  });
+  reset->get_option("--database")->required();
   reset->footer(
       "Stop all services first. Earlier idempotency keys and customer tokens stop working, so a\n"
       "repeated checkout is charged again. With a state folder, use 'up --reset-key' instead.");
@@ -248,44 +243,37 @@ void add_keys_reset(CLI::App& keys, const std::shared_ptr<KeysOptions>& options,
 
 }  // namespace
 
-void add_keys(CLI::App& app, const std::shared_ptr<int>& exit_code) {
-  auto options = std::make_shared<KeysOptions>();
-  CLI::App* const keys = app.add_subcommand("keys", command_summary("keys"));
-  keys->require_subcommand(1)->footer(kKeysFooter);
-  const auto add = [&](const char* name, const char* summary, int (*run)(const KeysOptions&)) {
-    CLI::App* const command = keys->add_subcommand(name, summary);
-    command->add_option("--state", options->state, "state folder of the platform")
-        ->capture_default_str()
-        ->type_name("DIR");
+void add_keys(CommandLine& line) {
+  auto& options = line.make<KeysOptions>();
+  CLI::App* const keys = line.add("keys")->footer(kKeysFooter);
+  const auto add = [&](const char* name, const char* summary, unsigned shared,
+                       int (*run)(const KeysOptions&)) {
+    CLI::App* const command =
+        line.add(keys, name, summary, shared, [&options, run](Shop& shop) -> Outcome {
+          options.shop = &shop;
+          BOOKSTORE_RETURN_IF_ERROR(check_key_source(options));
+          return run(options);
+        });
     command
-        ->add_option("--key-file", options->key_file,
+        ->add_option("--key-file", options.key_file,
                      "platform key of a shop without a state folder")
         ->excludes("--state")
         ->type_name("FILE");
-    command->add_flag("--json", options->as_json, "print the versions as JSON");
-    return command->callback([=] {
-      const absl::Status source = check_key_source(*options);
-      *exit_code = source.ok() ? run(*options) : terminal::fail(source);
-    });
+    return command;
   };
-  add("list", "Show the versions of the platform key", list_keys);
-  CLI::App* const rotate = add("rotate", "Add a version, which signs after a delay", rotate_keys);
-  rotate->add_option("--delay", options->delay_seconds, "time until the new version signs")
-      ->capture_default_str()
-      ->check(CLI::Range(2, 7 * 86'400))
-      ->type_name("SECONDS");
-  rotate->add_flag("--wait", options->wait, "return only when the new version signs");
-  rotate->add_flag("--fraud", options->fraud,
+  add("list", "Show the versions of the platform key", kState | kJson, list_keys);
+  CLI::App* const rotate =
+      add("rotate", "Add a version, which signs after a delay", kUsesDatabase, rotate_keys);
+  add_duration(*rotate, "--delay", options.delay_ms,
+               "time until the new version signs (default: 5s)", {.min = "2s", .max = "7d"});
+  rotate->add_flag("--wait", options.wait, "return only when the new version signs");
+  rotate->add_flag("--fraud", options.fraud,
                    "also replace fraud.key, which restarts the fraud counters");
-  CLI::App* const retire =
-      add("retire", "Delete old versions, which invalidates their tokens", retire_keys);
-  retire->add_option("version", options->versions, "versions (default: all but the newest)")
+  CLI::App* const retire = add("retire", "Delete old versions, which invalidates their tokens",
+                               kUsesDatabase, retire_keys);
+  retire->add_option("version", options.versions, "versions (default: all but the newest)")
       ->type_name("N");
-  add_keys_reset(*keys, options, exit_code);
-  for (CLI::App* const command : {rotate, retire}) {
-    command->add_option("--database", options->database, "database of the audit log (libpq URL)")
-        ->type_name("URL");
-  }
+  add_keys_reset(line, keys, options);
 }
 
 }  // namespace bookstore::cli

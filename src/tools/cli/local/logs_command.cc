@@ -8,10 +8,24 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "cli/commands.h"
+#include "platform/os/fd.h"
 #include "platform/state/endpoints.h"
+#include "terminal/console.h"
 
 namespace bookstore::cli {
 namespace {
+
+// The advice if there is no state folder.
+constexpr char kLogsAlternative[] =
+    "use 'kubectl logs', 'docker compose logs' or 'journalctl', or 'bookstore logs --why ORDER "
+    "--url URL'";
+
+struct LogsOptions {
+  std::string service;  // if empty, all services
+  bool follow = false;
+  int lines = 200;  // number of most recent lines to print
+  std::string order_id;
+};
 
 // Returns the last `lines` lines of `text`.
 std::string_view tail(std::string_view text, int lines) {
@@ -72,15 +86,14 @@ int follow(const std::filesystem::path& path, off_t offset) {
   }
 }
 
-}  // namespace
-
-int logs(const LogsOptions& options) {
-  const platform::StateDir state(options.state);
+// Prints the end of a log. With `follow`, then streams new lines until interrupted.
+Outcome logs(const Shop& shop, const LogsOptions& options) {
+  const platform::StateDir state(shop.state);
   if (std::error_code ignored; !std::filesystem::exists(state.path(), ignored))
-    return terminal::fail(platform::running_endpoints(state, kLogsAlternative).status());
+    return shop.local(kLogsAlternative).status();
   const std::string name = options.service.empty() ? "platform" : options.service;
   // With several instances, a log with the bare service name would be left from an earlier run.
-  if (const auto now = platform::running_endpoints(state);
+  if (const auto now = shop.local();
       now.ok() &&
       (now->grpc.contains(name + "-1") || (name == "orchestrator" && now->orchestrators > 1)))
     return terminal::fail("'" + name + "' has several instances; specify " + name + "-1, " + name +
@@ -94,6 +107,35 @@ int logs(const LogsOptions& options) {
   std::fwrite(shown.data(), 1, shown.size(), stdout);
   std::fflush(stdout);
   return options.follow ? follow(path, static_cast<off_t>(text->size())) : 0;
+}
+
+}  // namespace
+
+void add_logs(CommandLine& line) {
+  auto& options = line.make<LogsOptions>();
+  CLI::App* const command = line.add("logs", kUsesApi, [&](Shop& shop) {
+    if (line.has_option("why")) return explain_order(shop, options.order_id);
+    if (line.has_option("url")) throw CLI::RequiresError("--url", "--why");
+    shop.url.clear();  // BOOKSTORE_URL does not apply to log files.
+    return logs(shop, options);
+  });
+  command->add_option("service", options.service,
+                      "show only this service (see 'status' for names)");
+  command->add_flag("-f,--follow", options.follow, "stream new lines until Ctrl-C");
+  command->add_option("-n,--lines", options.lines, "number of recent lines to show")
+      ->capture_default_str()
+      ->check(CLI::Range(0, 1'000'000));
+  auto* const why =
+      command->add_option("--why", options.order_id, "explain the outcome of one order")
+          ->type_name("ORDER")
+          ->excludes("service")
+          ->excludes("--follow");
+  command->get_option("--json")->needs(why);
+  command->footer(
+      "--why traces one order across all services. It lists the order's events in causal order,\n"
+      "with the warnings and outages that occurred while the order was in flight. See\n"
+      "docs/failure-model.md for how to respond to each log event.\n"
+      "--url works only with --why, and shows the order's events without the services' logs.");
 }
 
 }  // namespace bookstore::cli

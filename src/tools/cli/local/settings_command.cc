@@ -1,13 +1,10 @@
-#include "cli/local/settings_command.h"
-
 #include <map>
-#include <memory>
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/file.h"
-#include "cli/command_summary.h"
+#include "cli/commands.h"
 #include "documents/templates.h"
 #include "json/json.h"
 #include "money/money.h"
@@ -20,7 +17,6 @@ namespace {
 struct SettingsCheckOptions {
   std::filesystem::path file;
   bool live = false;
-  bool as_json = false;
 };
 
 int write_files_to_edit(const std::filesystem::path& folder,
@@ -64,19 +60,19 @@ int check_templates(const std::filesystem::path& folder) {
   return 0;
 }
 
-void add_template_commands(CLI::App& settings, int& exit_code) {
-  const auto folder = std::make_shared<std::filesystem::path>();
-  CLI::App* const init = settings.add_subcommand(
-      "init-templates", "Write the templates of e-mails and printable documents to a folder");
-  init->add_option("folder", *folder, "output folder")->required()->type_name("DIR");
-  init->callback([folder, &exit_code] { exit_code = init_templates(*folder); });
+void add_template_commands(CommandLine& line, CLI::App* settings) {
+  auto& folder = line.make<std::filesystem::path>();
+  CLI::App* const init =
+      line.add(settings, "init-templates",
+               "Write the templates of e-mails and printable documents to a folder", kNoOptions,
+               [&](Shop&) { return init_templates(folder); });
+  init->add_option("folder", folder, "output folder")->required()->type_name("DIR");
   init->footer("Never replaces a file. docs/fulfilment.md lists the variables.");
 
-  CLI::App* const check =
-      settings.add_subcommand("check-templates", "Validate a folder of templates");
-  check->add_option("folder", *folder, "templates folder")->required()->type_name("DIR");
-  check->callback([folder, &exit_code] { exit_code = check_templates(*folder); });
-  check->footer("Exit codes: 0 valid, 1 invalid (the error names the file and the cause).");
+  CLI::App* const check = line.add(settings, "check-templates", "Validate a folder of templates",
+                                   kNoOptions, [&](Shop&) { return check_templates(folder); });
+  check->add_option("folder", folder, "templates folder")->required()->type_name("DIR");
+  check->footer("If invalid, the exit code is 1 and the error names the file and the cause.");
 }
 
 std::string delivery_price_text(const std::string& currency, const shop::DeliveryPrice& price) {
@@ -140,7 +136,7 @@ void print_settings(const shop::Settings& settings, terminal::Console& console) 
   }
 }
 
-int check_settings(const SettingsCheckOptions& options) {
+int check_settings(const SettingsCheckOptions& options, bool as_json) {
   const base::WallMs now_ms = base::SystemClock().wall_ms();
   const std::filesystem::path file = options.file.empty() ? "." : options.file;
   const auto settings = shop::read_settings(file, shop::PaymentProvider::kSandbox, now_ms);
@@ -149,7 +145,7 @@ int check_settings(const SettingsCheckOptions& options) {
                     : settings.status();
   const absl::Status& result = options.live ? live : settings.status();
   terminal::Console console(stdout);
-  if (options.as_json) {
+  if (as_json) {
     json::Object report{{"valid", settings.ok()}, {"ready_for_live_mode", live.ok()}};
     if (!live.ok()) report["error"] = std::string(live.message());
     console.line(json::write(report));
@@ -165,9 +161,8 @@ int check_settings(const SettingsCheckOptions& options) {
 
 }  // namespace
 
-void add_settings(CLI::App& app, int& exit_code) {
-  CLI::App* const command = app.add_subcommand("settings", command_summary("settings"));
-  command->require_subcommand(1);
+void add_settings(CommandLine& line) {
+  CLI::App* const command = line.add("settings");
   command->footer(
       "The settings are one TOML file with the seller, delivery zones and tax rates. The legal\n"
       "pages are Markdown files beside it. See docs/selling.md.\n\n"
@@ -176,22 +171,21 @@ void add_settings(CLI::App& app, int& exit_code) {
       "  bookstore settings check my-shop/shop.toml\n"
       "  bookstore up --shop-settings my-shop/shop.toml");
 
-  const auto folder = std::make_shared<std::filesystem::path>();
+  auto& folder = line.make<std::filesystem::path>();
   CLI::App* const init =
-      command->add_subcommand("init", "Write the example settings and legal pages to a folder");
-  init->add_option("folder", *folder, "output folder")->required()->type_name("DIR");
-  init->callback([folder, &exit_code] { exit_code = init_settings(*folder); });
-  init->footer("Never replaces a file. Exit codes: 0 success, non-zero otherwise.");
+      line.add(command, "init", "Write the example settings and legal pages to a folder",
+               kNoOptions, [&](Shop&) { return init_settings(folder); });
+  init->add_option("folder", folder, "output folder")->required()->type_name("DIR");
+  init->footer("Never replaces a file.");
 
-  const auto options = std::make_shared<SettingsCheckOptions>();
+  auto& options = line.make<SettingsCheckOptions>();
   CLI::App* const check =
-      command->add_subcommand("check", "Validate a settings file and its legal pages");
-  check->add_option("file", options->file, "settings file")->required()->type_name("FILE");
-  check->add_flag("--live", options->live, "also fail unless Stripe's live mode accepts them");
-  check->add_flag("--json", options->as_json, "print JSON");
-  check->callback([options, &exit_code] { exit_code = check_settings(*options); });
-  check->footer("Exit codes: 0 valid, 1 invalid (the error names the file, line and field).");
-  add_template_commands(*command, exit_code);
+      line.add(command, "check", "Validate a settings file and its legal pages", kJson,
+               [&](Shop& shop) { return check_settings(options, shop.as_json); });
+  check->add_option("file", options.file, "settings file")->required()->type_name("FILE");
+  check->add_flag("--live", options.live, "also fail unless Stripe's live mode accepts them");
+  check->footer("If invalid, the exit code is 1 and the error names the file, line and field.");
+  add_template_commands(line, command);
 }
 
 }  // namespace bookstore::cli

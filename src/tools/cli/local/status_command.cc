@@ -15,9 +15,15 @@
 #include "platform/state/endpoints.h"
 #include "platform/supervisor/status_file.h"
 #include "postgres/connection.h"
+#include "terminal/console.h"
 
 namespace bookstore::cli {
 namespace {
+
+// The advice if there is no state folder.
+constexpr char kStatusAlternative[] =
+    "use 'bookstore cluster why --members HOST:PORT', each service's /readyz, and 'kubectl get "
+    "pods', 'docker compose ps' or 'systemctl status'";
 
 constexpr base::DurationMs kStatusProbeTimeoutMs = 1'000;
 
@@ -246,16 +252,13 @@ void print_status(const std::vector<Row>& rows, const std::vector<std::string>& 
   if (problems.empty()) console.line("healthy");
 }
 
-}  // namespace
-
-int status(const std::filesystem::path& path, bool as_json) {
-  const platform::StateDir state(path);
-  const auto endpoints = platform::running_endpoints(state, kStatusAlternative);
+Outcome show_status(const Shop& shop) {
+  const platform::StateDir state(shop.state);
+  const auto endpoints = shop.local(kStatusAlternative);
   if (!endpoints.ok()) {
-    if (!as_json || absl::IsPermissionDenied(endpoints.status()))
-      return terminal::fail(endpoints.status());
-    std::puts("{\"running\":false}");
-    return 1;
+    if (!shop.as_json || absl::IsPermissionDenied(endpoints.status())) return endpoints.status();
+    print_json(json::Object{{"running", false}});
+    return kExitUnavailable;
   }
   const auto platform = platform::read_status_file(state.status());
   if (!platform.ok()) return terminal::fail(platform.status());
@@ -268,26 +271,31 @@ int status(const std::filesystem::path& path, bool as_json) {
     problems.insert(problems.begin(), std::move(issue));
   // Includes the supervisor and all its descendants.
   const uint64_t memory_bytes = platform::proportional_memory(platform->supervisor);
-  if (as_json) {
+  if (shop.as_json) {
     json::Array services;
     for (const Row& row : rows) services.push_back(to_json(row));
-    std::puts(
-        json::write(json::Object{{"running", true},
-                                 {"ready", std::ranges::all_of(rows, &Row::ready)},
-                                 {"healthy", problems.empty()},
-                                 {"problems", json::Array(problems.begin(), problems.end())},
-                                 {"supervisor_hanging", !supervisor_issue.empty()},
-                                 {"pid", platform->supervisor},
-                                 {"http", endpoints->http_url()},
-                                 {"metrics", "http://" + endpoints->orchestrator_metrics_address() +
-                                                 "/metrics"},
-                                 {"memory_bytes", memory_bytes},
-                                 {"services", services}})
-            .c_str());
+    print_json(json::Object{
+        {"running", true},
+        {"ready", std::ranges::all_of(rows, &Row::ready)},
+        {"healthy", problems.empty()},
+        {"problems", json::Array(problems.begin(), problems.end())},
+        {"supervisor_hanging", !supervisor_issue.empty()},
+        {"pid", platform->supervisor},
+        {"http", endpoints->http_url()},
+        {"metrics", "http://" + endpoints->orchestrator_metrics_address() + "/metrics"},
+        {"memory_bytes", memory_bytes},
+        {"services", services}});
   } else {
     print_status(rows, problems, *platform, *endpoints, memory_bytes, clock.wall_ms());
   }
-  return problems.empty() ? 0 : 1;
+  return problems.empty() ? kExitSuccess : kExitFailure;
+}
+
+}  // namespace
+
+void add_status(CommandLine& line) {
+  line.add("status", kState | kJson, show_status)
+      ->footer("The exit code is 0 only if every check of the supervisor and the services passed.");
 }
 
 }  // namespace bookstore::cli

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "base/clock.h"
-#include "cli/commands.h"
+#include "cli/cli.h"
 #include "cli/demo/shop_client.h"
 #include "json/json.h"
 #include "platform/os/ports.h"
@@ -66,7 +66,9 @@ class Status : public http::ServerTest {
                                             {.supervisor = getpid(), .services = services_})
                     .ok());
     ::testing::internal::CaptureStdout();
-    const int exit_code = status(state_->path(), as_json);
+    const std::string folder = state_->path();
+    const char* const argv[] = {"bookstore", "status", "--state", folder.c_str(), "--json"};
+    const int exit_code = cli::run(as_json ? 5 : 4, argv);
     output_ = ::testing::internal::GetCapturedStdout();
     return exit_code;
   }

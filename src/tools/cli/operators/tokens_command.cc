@@ -1,19 +1,15 @@
 #include <algorithm>
 #include <cstdio>
-#include <memory>
 
 #include "absl/strings/str_join.h"
 #include "base/bytes.h"
 #include "base/random.h"
 #include "base/status.h"
-#include "cli/command_summary.h"
-#include "cli/operators/operator_commands.h"
+#include "cli/commands.h"
 #include "cli/operators/record_command.h"
 #include "crypto/hash.h"
 #include "json/json.h"
 #include "operators/access.h"
-#include "platform/state/endpoints.h"
-#include "postgres/schema_version.h"
 #include "terminal/console.h"
 #include "terminal/local_time.h"
 
@@ -21,13 +17,11 @@ namespace bookstore::cli {
 namespace {
 
 struct TokenArguments {
-  OperatorCommandOptions options;
   std::string name;
   std::vector<std::string> scopes;
   int64_t days = 90;
   bool no_expiry = false, all = false;
 };
-using TokenArgumentsPtr = std::shared_ptr<TokenArguments>;
 
 json::Object token_json(const operators::Token& token, base::WallMs now_ms) {
   const auto time = [](std::optional<base::WallMs> ms) {
@@ -45,12 +39,12 @@ std::string token_expiry_text(const operators::Token& token) {
   return token.expires_ms ? terminal::format_local_time(*token.expires_ms) : "never";
 }
 
-absl::Status tokens_create(const TokenArguments& arguments, postgres::Pool& pool,
-                           base::Deadline deadline) {
+absl::Status tokens_create(Shop& shop, const TokenArguments& arguments) {
+  BOOKSTORE_ASSIGN_OR_RETURN(postgres::Pool* const pool, shop.pool());
   base::SystemRandom random;
   std::string secret(32, '\0');
   std::ranges::generate(secret, [&] { return static_cast<char>(random.next()); });
-  const base::WallMs now_ms = pool.clock().wall_ms();
+  const base::WallMs now_ms = pool->clock().wall_ms();
   operators::Token token{.name = arguments.name,
                          .hash = crypto::sha256(secret),
                          .scopes = operators::all_scopes(),
@@ -59,11 +53,12 @@ absl::Status tokens_create(const TokenArguments& arguments, postgres::Pool& pool
     return std::ranges::count(arguments.scopes, scope) == 0;
   });
   if (!arguments.no_expiry) token.expires_ms = now_ms + arguments.days * 86'400'000;
-  BOOKSTORE_RETURN_IF_ERROR(operators::create_token(pool, token, command_actor(), deadline));
-  if (arguments.options.as_json) {
+  BOOKSTORE_RETURN_IF_ERROR(
+      operators::create_token(*pool, token, command_actor(), shop.deadline()));
+  if (shop.as_json) {
     json::Object created = token_json(token, now_ms);
     created["token"] = base::to_hex(secret);
-    std::puts(json::write(created).c_str());
+    print_json(created);
     return absl::OkStatus();
   }
   std::fprintf(stderr, "Created '%s' (scopes: %s; expires: %s). The token is shown only once.\n",
@@ -73,13 +68,13 @@ absl::Status tokens_create(const TokenArguments& arguments, postgres::Pool& pool
   return absl::OkStatus();
 }
 
-absl::Status tokens_list(const TokenArguments& arguments, postgres::Pool& pool,
-                         base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool.acquire(deadline));
+absl::Status tokens_list(Shop& shop, const TokenArguments& arguments) {
+  BOOKSTORE_ASSIGN_OR_RETURN(postgres::Pool* const pool, shop.pool());
+  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool->acquire(shop.deadline()));
   const auto revoked = arguments.all ? operators::Revoked::kInclude : operators::Revoked::kOmit;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto tokens,
-                             operators::list_tokens(*connection, revoked, deadline));
-  const base::WallMs now_ms = pool.clock().wall_ms();
+                             operators::list_tokens(*connection, revoked, shop.deadline()));
+  const base::WallMs now_ms = pool->clock().wall_ms();
   json::Array items;
   std::vector<std::vector<terminal::Cell>> rows;
   for (const operators::Token& token : tokens) {
@@ -91,7 +86,7 @@ absl::Status tokens_list(const TokenArguments& arguments, postgres::Pool& pool,
                     {token_expiry_text(token)}});
   }
   terminal::Console console(stdout);
-  if (arguments.options.as_json) {
+  if (shop.as_json) {
     console.line(json::write(json::Object{{"items", std::move(items)}}));
   } else if (rows.empty()) {
     console.line("There are no tokens; './bookstore tokens create' makes one.");
@@ -101,12 +96,12 @@ absl::Status tokens_list(const TokenArguments& arguments, postgres::Pool& pool,
   return absl::OkStatus();
 }
 
-absl::Status tokens_revoke(const TokenArguments& arguments, postgres::Pool& pool,
-                           base::Deadline deadline) {
+absl::Status tokens_revoke(Shop& shop, const TokenArguments& arguments) {
+  BOOKSTORE_ASSIGN_OR_RETURN(postgres::Pool* const pool, shop.pool());
   BOOKSTORE_RETURN_IF_ERROR(
-      operators::revoke_token(pool, arguments.name, command_actor(), deadline));
+      operators::revoke_token(*pool, arguments.name, command_actor(), shop.deadline()));
   terminal::Console console(stdout);
-  if (arguments.options.as_json) {
+  if (shop.as_json) {
     console.line(json::write(json::Object{{"revoked", arguments.name}}));
     return absl::OkStatus();
   }
@@ -116,17 +111,6 @@ absl::Status tokens_revoke(const TokenArguments& arguments, postgres::Pool& pool
         "Local commands such as './bookstore orders' use the token in admin.token. Write another "
         "token to that file, or delete it and restart the platform.");
   return absl::OkStatus();
-}
-
-template <class Work>
-CLI::App* add_token_command(CLI::App& tokens, const std::string& name, const std::string& summary,
-                            const TokenArgumentsPtr& arguments, int& exit_code, Work work) {
-  CLI::App* const command = tokens.add_subcommand(name, summary);
-  arguments->options.declare(*command);
-  command->callback([arguments, &exit_code, work] {
-    exit_code = arguments->options.run(std::bind_front(work, std::cref(*arguments)));
-  });
-  return command;
 }
 
 void add_create_options(CLI::App& create, TokenArguments& arguments) {
@@ -156,53 +140,27 @@ void add_create_options(CLI::App& create, TokenArguments& arguments) {
 
 }  // namespace
 
-void OperatorCommandOptions::declare(CLI::App& command) {
-  command.add_option("--state", state, "state folder of a running platform")
-      ->capture_default_str()
-      ->type_name("DIR");
-  command.add_option("--database", database, "use this database instead (libpq URL)")
-      ->type_name("URL");
-  command.add_flag("--json", as_json, "print JSON");
-}
-
-int OperatorCommandOptions::run(
-    const std::function<absl::Status(postgres::Pool&, base::Deadline)>& work) const {
-  constexpr base::DurationMs kTimeoutMs = 30'000;
-  std::string conninfo = database;
-  if (conninfo.empty()) {
-    const auto endpoints = platform::running_endpoints(platform::StateDir(state));
-    if (!endpoints.ok()) return terminal::fail(endpoints.status());
-    conninfo = endpoints->database;
-  }
-  const base::SystemClock clock;
-  postgres::Pool pool({conninfo, 1}, clock);
-  if (const absl::Status schema = postgres::check_schema_files(pool); !schema.ok())
-    return terminal::fail(schema);
-  const absl::Status status = work(pool, base::Deadline::after(clock, kTimeoutMs));
-  return status.ok() ? 0 : terminal::fail(status);
-}
-
-void add_tokens(CLI::App& app, int& exit_code) {
-  const auto arguments = std::make_shared<TokenArguments>();
-  CLI::App& tokens = *app.add_subcommand("tokens", command_summary("tokens"));
-  tokens.require_subcommand(1);
-  add_create_options(
-      *add_token_command(tokens, "create", "Create a token", arguments, exit_code, tokens_create),
-      *arguments);
-  add_token_command(tokens, "list", "List the tokens", arguments, exit_code, tokens_list)
-      ->add_flag("--all", arguments->all, "include revoked tokens");
-  add_token_command(tokens, "revoke", "Revoke a token and end its console sessions", arguments,
-                    exit_code, tokens_revoke)
-      ->add_option("name", arguments->name, "name of the token")
+void add_tokens(CommandLine& line) {
+  auto& arguments = line.make<TokenArguments>();
+  CLI::App* const tokens = line.add("tokens");
+  const auto add = [&](const char* name, const char* summary, auto run) {
+    return line.add(tokens, name, summary, kUsesDatabase,
+                    [&arguments, run](Shop& shop) { return run(shop, arguments); });
+  };
+  add_create_options(*add("create", "Create a token", tokens_create), arguments);
+  add("list", "List the tokens", tokens_list)
+      ->add_flag("--all", arguments.all, "include revoked tokens");
+  add("revoke", "Revoke a token and end its console sessions", tokens_revoke)
+      ->add_option("name", arguments.name, "name of the token")
       ->required();
-  tokens.footer(
+  tokens->footer(
       "Scopes (none implies another):\n"
       "  read       view orders, the cluster and the audit log; the console needs it\n"
       "  orders     review, retry and abort orders; export and erase customers\n"
       "  catalogue  import and remove books\n"
       "  cluster    override circuit breakers and inject faults\n"
       "These commands use the database, so they work without a token. Changes take effect within\n"
-      "a few seconds. Exit codes: 0 success, 1 failure.");
+      "a few seconds.");
 }
 
 }  // namespace bookstore::cli

@@ -1,18 +1,23 @@
-#include "cli/orders/customers_command.h"
-
 #include <unistd.h>
 
 #include <cstdio>
 #include <iostream>
 
 #include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "cli/commands.h"
 #include "cli/demo/shop_client.h"
-#include "cli/errors.h"
 #include "cli/orders/order_text.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli {
 namespace {
+
+struct CustomerArguments {
+  std::string email;  // "-" keeps the address out of the shell history and the process list
+  bool yes = false;   // Without it, the erasure must be confirmed on a terminal.
+  bool dry_run = false;
+};
 
 constexpr char kNoOrdersOfEmail[] = "no order has this e-mail address";
 
@@ -60,9 +65,9 @@ std::string list_of_orders(const json::Value& orders) {
   return omitted > 0 ? absl::StrCat(text, "\n  and ", omitted, " more") : text;
 }
 
-void print_erasure(const CtlOptions& options, const json::Value& erasure) {
-  if (options.as_json) {
-    std::puts(json::write(erasure).c_str());
+void print_erasure(Shop& shop, const json::Value& erasure) {
+  if (shop.as_json) {
+    print_json(erasure);
   } else if (count_of_orders(erasure.at("orders")) == 0) {
     std::printf("%s; nothing to erase\n", kNoOrdersOfEmail);
   } else {
@@ -75,54 +80,75 @@ void print_erasure(const CtlOptions& options, const json::Value& erasure) {
   }
 }
 
-bool erasure_is_confirmed(const CtlOptions& options) {
-  if (options.as_json || ::isatty(STDIN_FILENO) == 0 || ::isatty(STDOUT_FILENO) == 0) return false;
+bool erasure_is_confirmed(Shop& shop) {
+  if (shop.as_json || ::isatty(STDIN_FILENO) == 0 || ::isatty(STDOUT_FILENO) == 0) return false;
   std::string input;
   std::cout << "Erase this customer? This cannot be undone. [y/N] " << std::flush;
   return std::getline(std::cin, input) && (input == "y" || input == "yes");
 }
 
-}  // namespace
-
-int customers_export(const CtlOptions& options, const std::string& email) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
+// Prints the stored data of all orders that were placed with `email`. Returns kExitNoSuchOrder if
+// there is none.
+Outcome customers_export(Shop& shop, const std::string& email) {
   json::Object request{{"email", read_email_argument(email)}};
   json::Array exported;
   for (;;) {
-    const auto reply = client->post("/customers/export", request, "");
-    if (!reply.ok()) return report_error(reply.status());
-    if (!reply->ok()) return report_problem(reply->body, reply->status);
-    for (const json::Value& order : reply->body.at("orders").as_array()) exported.push_back(order);
-    const std::string next = text_at(reply->body, "/next_cursor");
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value reply, shop.post("/customers/export", request));
+    for (const json::Value& order : field_list(reply, "/items")) exported.push_back(order);
+    const std::string next = text_at(reply, "/next_cursor");
     if (next.empty()) break;
     request["cursor"] = next;
   }
-  if (options.as_json) {
-    std::puts(json::write(json::Object{{"orders", exported}}).c_str());
+  if (shop.as_json) {
+    print_json(json::Object{{"orders", exported}});
   } else {
     print_exported_orders(exported);
   }
-  return exported.empty() ? report_error(kNoOrdersOfEmail, kCtlNoSuchOrder) : kCtlSuccess;
+  return exported.empty() ? exit_error(kExitNoSuchOrder, kNoOrdersOfEmail) : absl::OkStatus();
 }
 
-int customers_erase(const CtlOptions& options, const std::string& email, EraseOptions erase) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
-  const std::string address = read_email_argument(email);
+// Anonymises all orders that were placed with `email`. Succeeds if there is none.
+Outcome customers_erase(Shop& shop, const CustomerArguments& erase) {
+  const std::string address = read_email_argument(erase.email);
   // Without --yes, a dry run shows what is to be confirmed.
   for (bool dry_run = erase.dry_run || !erase.yes;; dry_run = false) {
-    const auto reply =
-        client->post("/customers/erase", {{"email", address}, {"dry_run", dry_run}}, "");
-    if (!reply.ok()) return report_error(reply.status());
-    if (!reply->ok()) return report_problem(reply->body, reply->status);
-    print_erasure(options, reply->body);
-    if (!dry_run || erase.dry_run || count_of_orders(reply->body.at("orders")) == 0)
-      return kCtlSuccess;
-    if (!erasure_is_confirmed(options))
-      return report_error("nothing was erased; to erase, repeat the command with --yes",
-                          kCtlRejected);
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const json::Value reply,
+        shop.post("/customers/erase", {{"email", address}, {"dry_run", dry_run}}));
+    print_erasure(shop, reply);
+    if (!dry_run || erase.dry_run || count_of_orders(reply.at("orders")) == 0) return kExitSuccess;
+    if (!erasure_is_confirmed(shop))
+      return exit_error(kExitFailure,
+                        "nothing was erased; to erase, repeat the command with --yes");
   }
+}
+
+}  // namespace
+
+void add_customers(CommandLine& line) {
+  auto& arguments = line.make<CustomerArguments>();
+  CLI::App* const customers = line.add("customers");
+  CLI::App* const export_data =
+      line.add(customers, "export", "Print the stored data of a customer's orders", kUsesApi,
+               [&](Shop& shop) { return customers_export(shop, arguments.email); });
+  CLI::App* const erase =
+      line.add(customers, "erase", "Remove the personal data from a customer's orders", kUsesApi,
+               [&](Shop& shop) { return customers_erase(shop, arguments); });
+  for (CLI::App* const command : {export_data, erase}) {
+    command
+        ->add_option("email", arguments.email,
+                     "e-mail address, or - to read it from standard input")
+        ->required()
+        ->type_name("ADDRESS");
+  }
+  export_data->footer("Use --json for a complete, machine-readable copy.");
+  erase->add_flag("-y,--yes", arguments.yes, "erase without confirmation");
+  erase->add_flag("--dry-run", arguments.dry_run, "only list the orders");
+  erase->footer(
+      "Removes names, addresses, card digits, notes and the purchase history. Amounts, books,\n"
+      "dates and countries remain. The command changes nothing while an order is unfinished,\n"
+      "unshipped or has an open refund, withdrawal or dispute. It is safe to repeat.\n"
+      "Backups keep the data, so repeat the command after a restore.");
 }
 
 }  // namespace bookstore::cli

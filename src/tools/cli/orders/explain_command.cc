@@ -6,7 +6,6 @@
 #include "cli/demo/shop_client.h"
 #include "cli/orders/order_text.h"
 #include "cli/orders/order_trace.h"
-#include "cli/orders/orders_command.h"
 #include "cli/orders/override_periods.h"
 #include "ids/ids.h"
 #include "platform/state/state_dir.h"
@@ -52,24 +51,22 @@ void add_times(OrderData& data) {
   }
 }
 
-OrderData fetch_order_data(const AdminOptions& shop, const std::string& order_id,
-                           const base::Clock& clock) {
+absl::StatusOr<OrderData> fetch_order_data(Shop& shop, const std::string& order_id) {
   OrderData data;
-  const auto target = find_admin(shop, clock);
-  auto admin = target.ok() ? AdminClient::open(*target) : target.status();
+  const auto admin = shop.admin();
   if (!admin.ok()) {
+    if (!shop.url.empty()) return admin.status();  // There are no logs to fall back on.
     data.error = base::str(admin.status().message());
     return data;
   }
-  auto events = read_events(*admin, order_id);
+  auto events = read_events(**admin, order_id);
   data.no_such_order = absl::IsNotFound(events.status());
   if (!events.ok()) {
     if (!data.no_such_order) data.error = base::str(events.status().message());
     return data;
   }
   data.events = *std::move(events);
-  auto order = admin->get("/orders/" + order_id);
-  if (order.ok() && order->ok()) data.order = std::move(order->body);
+  data.order = shop.get("/orders/" + order_id).value_or(json::Value());
   add_times(data);
   return data;
 }
@@ -149,7 +146,7 @@ void print_trace_json(const std::string& order_id, const OrderData& data,
                             {"from_logs_only", data.events.empty()},
                             {"summary", std::move(messages)},
                             {"trace", std::move(trace_json)}};
-  std::puts(json::write(object).c_str());
+  print_json(object);
 }
 
 void print_trace(const std::vector<std::string>& summary, const std::vector<TraceLine>& trace) {
@@ -169,15 +166,15 @@ void print_trace(const std::vector<std::string>& summary, const std::vector<Trac
 
 }  // namespace
 
-int explain_order(const AdminOptions& shop, const std::string& order_id, bool as_json) {
+Outcome explain_order(Shop& shop, const std::string& order_id) {
   if (!ids::parse_order_id(order_id)) {
-    terminal::fail("'" + order_id +
-                   "' is not a full order id (ord_…); search by id suffix or customer name with "
-                   "'./bookstore orders find'");
-    return kCtlUsage;
+    return exit_error(
+        kExitUsage,
+        "'" + order_id +
+            "' is not a full order id (ord_…); search by id suffix or customer name with "
+            "'./bookstore orders find'");
   }
-  const base::SystemClock clock;
-  const OrderData data = fetch_order_data(shop, order_id, clock);
+  BOOKSTORE_ASSIGN_OR_RETURN(const OrderData data, fetch_order_data(shop, order_id));
   const bool remote = !shop.url.empty();
   std::vector<LogLine> lines;
   if (!remote)
@@ -189,22 +186,21 @@ int explain_order(const AdminOptions& shop, const std::string& order_id, bool as
   });
   if (data.events.empty() && !data.order.is_object() && !named) {
     if (data.no_such_order) {
-      terminal::fail("order " + order_id + " not found in " +
-                     (remote ? shop.url : shop.state.string()));
-      return kCtlNoSuchOrder;
+      return exit_error(kExitNoSuchOrder, "order " + order_id + " not found in " +
+                                              (remote ? shop.url : shop.state.string()));
     }
-    terminal::fail(remote ? data.error
-                          : "no log line mentions " + order_id +
-                                ", and the platform is unavailable: " + data.error);
-    return kCtlUnreachable;
+    return exit_error(kExitUnavailable,
+                      remote ? data.error
+                             : "no log line mentions " + order_id +
+                                   ", and the platform is unavailable: " + data.error);
   }
   const OrderContext context = context_of(data.order, std::move(lines));
   std::vector<std::string> summary = summary_of(data, context);
   if (remote)
     summary.push_back("The services' logs are not included; search them for " + order_id + ".");
   const std::vector<TraceLine> trace = build_trace(data.events, context.lines);
-  as_json ? print_trace_json(order_id, data, summary, trace) : print_trace(summary, trace);
-  return kCtlSuccess;
+  shop.as_json ? print_trace_json(order_id, data, summary, trace) : print_trace(summary, trace);
+  return kExitSuccess;
 }
 
 }  // namespace bookstore::cli

@@ -192,6 +192,35 @@ std::string field_time(const json::Value& value, const char* pointer) {
   return time_of(at(value, pointer));
 }
 
+std::string field_local_time(const json::Value& value, const char* pointer) {
+  const auto time_ms = terminal::parse_local_time(field_time(value, pointer));
+  return time_ms ? terminal::format_local_time(*time_ms) : field_text(value, pointer);
+}
+
+int64_t field_number(const json::Value& value, const char* pointer) {
+  const json::Value* const found = at(value, pointer);
+  boost::system::error_code not_a_number;
+  return found == nullptr ? 0 : found->to_number<int64_t>(not_a_number);
+}
+
+const json::Array& field_list(const json::Value& value, const char* pointer) {
+  static const json::Array empty;
+  const json::Value* const found = at(value, pointer);
+  return found != nullptr && found->is_array() ? found->get_array() : empty;
+}
+
+std::vector<std::string> field_texts(const json::Value& value, const char* pointer) {
+  std::vector<std::string> texts;
+  for (const json::Value& element : field_list(value, pointer)) texts.push_back(text_of(&element));
+  return texts;
+}
+
+terminal::Cell field_or_damage(const json::Value& item, const char* pointer) {
+  const std::string damage = field_text(item, "/damage");
+  if (damage.empty()) return {field_text(item, pointer)};
+  return {"damaged: " + damage, terminal::Colour::kRed};
+}
+
 std::vector<std::string> order_list_header() {
   return {"order", "state", "since", "total", "customer", "fraud", "details"};
 }

@@ -1,11 +1,9 @@
-#include "cli/orders/orders_command.h"
-
 #include <cstdio>
 
 #include "base/status.h"
 #include "causality/shiviz.h"
+#include "cli/commands.h"
 #include "cli/demo/shop_client.h"
-#include "cli/errors.h"
 #include "cli/orders/order_text.h"
 #include "cli/orders/timeline_diagram.h"
 #include "http/message.h"
@@ -14,32 +12,27 @@
 namespace bookstore::cli {
 namespace {
 
+struct OrderArguments {
+  std::string id, query, state, cursor, format = "diagram";
+  int limit = 50;
+  ActionNote note;
+  bool approve = false, decline = false, is_fraud = false;
+};
+
 std::string order_path(const std::string& id) {
   return "/orders/" + http::percent_encode(id);
 }
 
-void print_order(const CtlOptions& options, const json::Value& order) {
-  if (options.as_json) {
-    std::puts(json::write(order).c_str());
-    return;
-  }
-  terminal::Console console(stdout);
-  console.table({"field", "value"}, order_rows(order));
-  console.line("");
-  console.table(order_lines_header(), order_lines(order));
-}
-
 // Adds `assessment` and `label`, or else `error`, to the object /operator/fraud of `order`.
-void add_fraud_details(AdminClient& client, const std::string& id, json::Value& order) {
+void add_fraud_details(Shop& shop, const std::string& id, json::Value& order) {
   boost::system::error_code missing;
   json::Value* const fraud = order.find_pointer("/operator/fraud", missing);
   if (fraud == nullptr || !fraud->is_object()) return;
-  const auto reply = client.get(order_path(id) + "/fraud");
-  if (reply.ok() && reply->ok()) {
-    for (const auto& [name, value] : reply->body.as_object()) fraud->as_object()[name] = value;
+  const auto reply = shop.get(order_path(id) + "/fraud");
+  if (reply.ok()) {
+    for (const auto& [name, value] : reply->as_object()) fraud->as_object()[name] = value;
   } else {
-    fraud->as_object()["error"] =
-        reply.ok() ? problem_message(reply->body) : base::str(reply.status().message());
+    fraud->as_object()["error"] = base::str(reply.status().message());
   }
 }
 
@@ -56,43 +49,40 @@ std::string next_step_note(const std::string& action, const std::string& state) 
   return "";
 }
 
-// Prints the order's state after an action, or the error. Returns the exit code.
-int print_action_result(const CtlOptions& options, const std::string& action,
-                        const absl::StatusOr<AdminResponse>& reply) {
-  if (!reply.ok()) return report_error(reply.status());
-  if (!reply->ok()) return report_problem(reply->body, reply->status);
-  if (options.as_json) {
-    std::puts(json::write(reply->body).c_str());
-  } else {
-    const std::string state = text_at(reply->body, "/status");
-    std::printf("%s is %s%s\n", text_at(reply->body, "/id").c_str(), state.c_str(),
-                next_step_note(action, state).c_str());
-  }
-  if (const std::string warning = text_at(reply->body, "/warning"); !warning.empty())
-    return report_error("warning: " + warning, kCtlSuccess);
-  return kCtlSuccess;
+// Prints the order's state after an action.
+Outcome print_action_result(Shop& shop, const std::string& action,
+                            const absl::StatusOr<json::Value>& order) {
+  if (!order.ok()) return order.status();
+  if (const std::string warning = text_at(*order, "/warning"); !warning.empty())
+    terminal::Console(stderr).line("warning: " + warning);
+  const std::string state = text_at(*order, "/status");
+  return shop.print(*order,
+                    text_at(*order, "/id") + " is " + state + next_step_note(action, state));
 }
 
 // Fetches one page of orders.
-absl::StatusOr<AdminResponse> read_page(AdminClient& client, const std::string& state, int limit,
-                                        const std::string& cursor) {
+absl::StatusOr<json::Value> read_page(Shop& shop, const std::string& state, int limit,
+                                      const std::string& cursor) {
   std::string path = "/orders?limit=" + std::to_string(limit);
   if (state != "all") path += "&state=" + http::percent_encode(state);
   if (!cursor.empty()) path += "&cursor=" + http::percent_encode(cursor);
-  return client.get(path);
+  return shop.get(path);
 }
 
 struct Page {
   json::Array items;
-  std::string next;  // "STATE --cursor ID" for the next page; empty on the last page
+  std::string next_cursor;  // empty on the last page
+  std::string next_state;   // the state whose list `next_cursor` continues
 };
 
-void print_page(const CtlOptions& options, const Page& page, std::string_view empty_message) {
-  if (options.as_json) {
-    std::puts(json::write(json::Object{{"items", page.items},
-                                       {"next", page.next.empty() ? json::Value(nullptr)
-                                                                  : json::Value(page.next)}})
-                  .c_str());
+void print_page(Shop& shop, const Page& page, std::string_view empty_message) {
+  if (shop.as_json) {
+    json::Object result{{"items", page.items}, {"next_cursor", nullptr}};
+    if (!page.next_cursor.empty()) {
+      result["next_cursor"] = page.next_cursor;
+      result["next_state"] = page.next_state;
+    }
+    print_json(result);
     return;
   }
   terminal::Console console(stdout);
@@ -100,122 +90,217 @@ void print_page(const CtlOptions& options, const Page& page, std::string_view em
   std::vector<std::vector<terminal::Cell>> rows;
   for (const json::Value& item : page.items) rows.push_back(order_list_row(item));
   console.table(order_list_header(), rows);
-  if (!page.next.empty()) console.line("next page: bookstorectl orders list " + page.next);
+  if (!page.next_cursor.empty())
+    console.line("next page: bookstore orders list " + page.next_state + " --cursor " +
+                 page.next_cursor);
 }
 
-}  // namespace
-
-int orders_list(const CtlOptions& options, const std::string& state, int limit,
-                const std::string& cursor) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
+// Lists one page of at most `limit` orders in `state`, continuing after the order `cursor` unless
+// it is empty. An empty `state` lists a page each of the two states that wait for an operator:
+// needs_attention (cannot proceed automatically) and in_review (held for manual review). "all"
+// selects every order, newest first.
+Outcome orders_list(Shop& shop, const std::string& state, int limit, const std::string& cursor) {
   const std::vector<std::string> states =
       state.empty() ? std::vector<std::string>{"needs_attention", "in_review"}
                     : std::vector<std::string>{state};
   Page page;
   for (const std::string& each : states) {
-    const auto reply = read_page(*client, each, limit, cursor);
-    if (!reply.ok()) return report_error(reply.status());
-    if (!reply->ok()) return report_problem(reply->body, reply->status);
-    for (const json::Value& item : reply->body.at("items").as_array()) page.items.push_back(item);
-    const std::string next = text_at(reply->body, "/next_cursor");
-    if (!next.empty()) page.next = each + " --cursor " + next;
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value reply, read_page(shop, each, limit, cursor));
+    for (const json::Value& item : field_list(reply, "/items")) page.items.push_back(item);
+    const std::string next = text_at(reply, "/next_cursor");
+    if (next.empty()) continue;
+    page.next_cursor = next;
+    page.next_state = each;
   }
-  print_page(options, page,
+  print_page(shop, page,
              state.empty()
                  ? "no orders need attention or review; use 'orders list all' to list all orders"
                  : "no orders found");
-  return kCtlSuccess;
+  return kExitSuccess;
 }
 
-int orders_find(const CtlOptions& options, const std::string& query, int limit) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
+// Lists the newest `limit` orders that match part of a customer's name, a full e-mail address or an
+// id suffix. Returns kExitNoSuchOrder if there is none.
+Outcome orders_find(Shop& shop, const std::string& query, int limit) {
   json::Array found;
   std::string cursor;
   do {  // Each request searches a bounded number of orders.
-    const auto reply = client->get("/orders?limit=" + std::to_string(limit - std::ssize(found)) +
-                                   "&q=" + http::percent_encode(query) +
-                                   (cursor.empty() ? "" : "&cursor=" + cursor));
-    if (!reply.ok()) return report_error(reply.status());
-    if (!reply->ok()) return report_problem(reply->body, reply->status);
-    for (const json::Value& item : reply->body.at("items").as_array()) found.push_back(item);
-    cursor = text_at(reply->body, "/next_cursor");
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const json::Value reply,
+        shop.get("/orders?limit=" + std::to_string(limit - std::ssize(found)) + "&q=" +
+                 http::percent_encode(query) + (cursor.empty() ? "" : "&cursor=" + cursor)));
+    for (const json::Value& item : field_list(reply, "/items")) found.push_back(item);
+    cursor = text_at(reply, "/next_cursor");
   } while (!cursor.empty() && std::ssize(found) < limit);
-  print_page(options, {.items = found}, "no orders found");
-  if (!cursor.empty() && !options.as_json)
+  print_page(shop, {.items = found}, "no orders found");
+  if (!cursor.empty() && !shop.as_json)
     std::puts("showing the newest matches; increase --limit to see more");
-  return found.empty() ? kCtlNoSuchOrder : kCtlSuccess;
+  return found.empty() ? kExitNoSuchOrder : kExitSuccess;
 }
 
-int orders_show(const CtlOptions& options, const std::string& id) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
-  auto reply = client->get(order_path(id));
-  if (!reply.ok()) return report_error(reply.status());
-  if (!reply->ok()) return report_problem(reply->body, reply->status);
-  add_fraud_details(*client, id, reply->body);
-  print_order(options, reply->body);
-  return kCtlSuccess;
+// Prints the order with its fraud assessment and label, if fraud detection is available.
+Outcome orders_show(Shop& shop, const std::string& id) {
+  BOOKSTORE_ASSIGN_OR_RETURN(json::Value reply, shop.get(order_path(id)));
+  add_fraud_details(shop, id, reply);
+  if (shop.as_json) return print_json(reply);
+  terminal::Console console(stdout);
+  console.table({"field", "value"}, order_rows(reply));
+  console.line("");
+  console.table(order_lines_header(), order_lines(reply));
+  return kExitSuccess;
 }
 
-int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
-  const bool drawn = format == "diagram" && !options.as_json;
-  const auto response = client->get_text(
-      order_path(id) + "/timeline?format=" + (drawn || format == "shiviz" ? "shiviz" : "json"));
-  if (!response.ok()) return report_error(response.status());
-  if (response->status != 200) {
-    const auto problem = json::parse(response->body);
-    if (problem.ok()) return report_problem(*problem, response->status);
-    return report_error("HTTP " + std::to_string(response->status), kCtlUnreachable);
-  }
+// Prints the order's events on all hosts. `format` is "diagram" for a space-time diagram, or "json"
+// or "shiviz" (the log format of the ShiViz visualiser) for the unmodified response.
+Outcome orders_timeline(Shop& shop, const std::string& id, const std::string& format) {
+  const bool drawn = format == "diagram" && !shop.as_json;
+  BOOKSTORE_ASSIGN_OR_RETURN(AdminClient* const client, shop.admin());
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
+                             client->get_text(order_path(id) + "/timeline?format=" +
+                                              (drawn || format == "shiviz" ? "shiviz" : "json")));
   if (!drawn) {
-    std::fputs(response->body.c_str(), stdout);
-    if (!response->body.ends_with('\n')) std::puts("");
-    return kCtlSuccess;
+    std::fputs(text.c_str(), stdout);
+    if (!text.ends_with('\n')) std::puts("");
+    return kExitSuccess;
   }
-  const causality::ShivizLog log = causality::read_shiviz(response->body);
-  if (!log.errors.empty()) return report_error(log.errors.front(), kCtlRejected);
+  const causality::ShivizLog log = causality::read_shiviz(text);
+  if (!log.errors.empty()) return exit_error(kExitFailure, log.errors.front());
   const terminal::Console console(stdout);
   std::vector<causality::Event> events = log.executions.at(0).events;
   std::erase_if(events,
                 [](const auto& event) { return event.host == causality::kShivizCommentHost; });
   if (events.empty() && log.executions[0].comments.empty()) {
     std::puts("the order's events were deleted at the end of their retention period");
-    return kCtlSuccess;
+    return kExitSuccess;
   }
   std::fputs(draw_timeline_diagram(events, console.coloured()).c_str(), stdout);
   for (const std::string& comment : log.executions[0].comments) std::puts(comment.c_str());
-  return kCtlSuccess;
+  return kExitSuccess;
 }
 
-int orders_act(const CtlOptions& options, const std::string& action, const std::string& id,
-               const std::string& reason) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
-  json::Object action_request;
-  if (!options.operator_name.empty()) action_request["by"] = options.operator_name;
-  if (!reason.empty()) action_request["reason"] = reason;
-  return print_action_result(options, action,
-                             client->post(order_path(id) + "/" + action, action_request, ""));
+// Approves or declines an order in review. Reads it first and sends its ETag, so a concurrent
+// change fails the request. With `is_fraud`, a declined order is labelled as fraud.
+Outcome orders_review(Shop& shop, const OrderArguments& arguments) {
+  if (!arguments.approve && !arguments.decline)
+    return exit_error(kExitUsage, "--approve or --decline is required");
+  BOOKSTORE_ASSIGN_OR_RETURN(AdminClient* const client, shop.admin());
+  const std::string path = order_path(arguments.id);
+  const auto order = client->get(path);
+  BOOKSTORE_RETURN_IF_ERROR(body_of(order).status());
+  json::Object request = arguments.note.request_body();
+  if (arguments.is_fraud) request["label"] = "fraud";
+  const std::string action = arguments.approve ? "approve" : "decline";
+  return print_action_result(shop, action,
+                             body_of(client->post(path + "/" + action, request, order->etag)));
 }
 
-int orders_review(const CtlOptions& options, const std::string& id, bool approve, bool is_fraud,
-                  const std::string& reason) {
-  auto client = connect(options.admin);
-  if (!client.ok()) return report_error(client.status());
-  const auto order = client->get(order_path(id));
-  if (!order.ok()) return report_error(order.status());
-  if (!order->ok()) return report_problem(order->body, order->status);
-  json::Object action_request;
-  if (!options.operator_name.empty()) action_request["by"] = options.operator_name;
-  if (!reason.empty()) action_request["reason"] = reason;
-  if (is_fraud) action_request["label"] = "fraud";
-  const std::string action = approve ? "approve" : "decline";
-  return print_action_result(
-      options, action, client->post(order_path(id) + "/" + action, action_request, order->etag));
+void add_order_id(CLI::App& command, OrderArguments& arguments) {
+  command.add_option("id", arguments.id, "order id (ord_…)")->required()->type_name("ORDER");
+}
+
+void add_orders_list(CommandLine& line, CLI::App* orders, OrderArguments& arguments) {
+  CLI::App* const list =
+      line.add(orders, "list", "List orders by state", kUsesApi, [&](Shop& shop) {
+        return orders_list(shop, arguments.state, arguments.limit, arguments.cursor);
+      });
+  list->add_option("filter", arguments.state,
+                   "order state (in_review, needs_attention, accepted, failed, …) or 'all' "
+                   "(default: needs_attention and in_review)")
+      ->type_name("STATE");
+  list->add_option("-n,--limit", arguments.limit, "maximum orders per page")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 100));
+  list->add_option("--cursor", arguments.cursor, "continue after this order")->type_name("ORDER");
+  list->footer("Non-final states are listed longest-waiting first, all others newest first.");
+}
+
+void add_orders_find(CommandLine& line, CLI::App* orders, OrderArguments& arguments) {
+  CLI::App* const find =
+      line.add(orders, "find", "Search orders by customer name, e-mail address or id", kUsesApi,
+               [&](Shop& shop) { return orders_find(shop, arguments.query, arguments.limit); });
+  find->add_option("query", arguments.query,
+                   "part of the customer's name, a full e-mail address, or the last four or "
+                   "more characters of an order id")
+      ->required()
+      ->type_name("TEXT");
+  find->add_option("-n,--limit", arguments.limit, "maximum orders to show, newest first")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 100));
+}
+
+void add_orders_show(CommandLine& line, CLI::App* orders, OrderArguments& arguments) {
+  CLI::App* const show = line.add(orders, "show", "Show the details of an order", kUsesApi,
+                                  [&](Shop& shop) { return orders_show(shop, arguments.id); });
+  add_order_id(*show, arguments);
+  show->footer("The 'actions' row lists the actions that are currently allowed.");
+}
+
+void add_orders_timeline(CommandLine& line, CLI::App* orders, OrderArguments& arguments) {
+  CLI::App* const timeline =
+      line.add(orders, "timeline", "Show an order's events on all hosts in causal order", kUsesApi,
+               [&](Shop& shop) { return orders_timeline(shop, arguments.id, arguments.format); });
+  add_order_id(*timeline, arguments);
+  timeline->add_option("--format", arguments.format, "output format")
+      ->capture_default_str()
+      ->check(CLI::IsMember({"diagram", "json", "shiviz"}));
+  timeline->footer(
+      "In the diagram, each vertical line is a host, each dot an event and each arrow a delivered\n"
+      "message. Time runs downwards; only events connected by lines or arrows are ordered.\n"
+      "The output of --format shiviz can be loaded into ShiViz.");
+}
+
+void add_orders_review(CommandLine& line, CLI::App* orders, OrderArguments& arguments) {
+  CLI::App* const review =
+      line.add(orders, "review", "Approve or decline an order in review", kUsesApi,
+               [&](Shop& shop) { return orders_review(shop, arguments); });
+  add_order_id(*review, arguments);
+  auto* const approve =
+      review->add_flag("--approve", arguments.approve, "approve and execute the order");
+  auto* const decline =
+      review->add_flag("--decline", arguments.decline, "reject the order without a charge");
+  approve->excludes(decline);
+  review->add_flag("--fraud", arguments.is_fraud, "with --decline: also label the order as fraud")
+      ->needs(decline);
+  arguments.note.declare(*review, false);
+  review->footer(
+      "The first decision is final. Orders not reviewed within four days are declined. The\n"
+      "shopper sees the order as 'in review' and is not charged until it is approved.\n"
+      "An approval labels the order as genuine; a decline labels it only with --fraud.");
+}
+
+void add_order_actions(CommandLine& line, CLI::App* orders, OrderArguments& arguments) {
+  const auto add = [&](const std::string& action, const char* summary) {
+    CLI::App* const command =
+        line.add(orders, action, summary, kUsesApi, [&arguments, action](Shop& shop) {
+          const std::string path = order_path(arguments.id) + "/" + action;
+          return print_action_result(shop, action, shop.post(path, arguments.note.request_body()));
+        });
+    add_order_id(*command, arguments);
+    arguments.note.declare(*command, action == "abort");
+    return command;
+  };
+  add("retry", "Resume an order that needs attention");
+  add("abort", "Abort an order, releasing its stock and authorisation")
+      ->footer(
+          "Not allowed once the order is decided, unless the capture was permanently declined.");
+  add("resolve", "End an order with a wrong capture")
+      ->footer(
+          "A sold order completes: an excess is refunded and a shortfall is written off. The "
+          "capture\n"
+          "of an unsold order is refunded in full. The command is safe to repeat.");
+}
+
+}  // namespace
+
+void add_orders(CommandLine& line) {
+  auto& arguments = line.make<OrderArguments>();
+  CLI::App* const orders = line.add("orders");
+  add_orders_list(line, orders, arguments);
+  add_orders_find(line, orders, arguments);
+  add_orders_show(line, orders, arguments);
+  add_orders_timeline(line, orders, arguments);
+  add_order_actions(line, orders, arguments);
+  add_orders_review(line, orders, arguments);
 }
 
 }  // namespace bookstore::cli

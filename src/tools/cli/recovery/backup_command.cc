@@ -1,12 +1,16 @@
 #include "cli/recovery/backup_command.h"
 
+#include <unistd.h>
+
 #include <cerrno>
 #include <cstdlib>
 
 #include "absl/cleanup/cleanup.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "cli/commands.h"
 #include "keys/platform_key.h"
+#include "platform/options.h"
 #include "platform/state/endpoints.h"
 #include "postgres/decode.h"
 #include "postgres/schema_version.h"
@@ -114,6 +118,33 @@ std::string key_backup_advice(const BackupOptions& options, const BackupManifest
          "; back up the orchestrators' --key-file or BOOKSTORE_PLATFORM_KEY separately.";
 }
 
+// Inherited by pg_dump and the trial restore, so that they do not delay checkouts. It must be well
+// above the niceness of suggestions (platform/service_specs.cc).
+constexpr int kBackupNiceness = 19;
+
+constexpr char kBackupFooter[] =
+    "Writes one consistent snapshot of the database with pg_dump, whether the shop is selling or\n"
+    "stopped, and verifies it by restoring it into a temporary database under /tmp. DIR appears\n"
+    "only after that has succeeded, and is never overwritten.\n"
+    "The backup contains customer data, but not the platform key: back up platform.key from the\n"
+    "state folder separately.\n\n"
+    "Examples:\n"
+    "  ./bookstore backup /backup/shop-$(date +%F)\n"
+    "  ./bookstore backup --verify /backup/shop-2026-12-26";
+
+Outcome backup_main(const Shop& shop, BackupOptions options) {
+  options.state = shop.state;
+  if (shop.database != platform::kPrivateDatabase) options.database = shop.database;
+  [[maybe_unused]] const int niceness = nice(kBackupNiceness);
+  platform::StopSignal stop;
+  terminal::Console console(shop.as_json ? stderr : stdout);
+  const auto manifest = run_backup(options, {console, stop});
+  if (!manifest.ok())
+    return options.database.empty() ? manifest.status() : mark_unavailable(manifest.status());
+  if (shop.as_json) print_json(manifest_json(*manifest));
+  return 0;
+}
+
 }  // namespace
 
 absl::StatusOr<BackupManifest> run_backup(const BackupOptions& options,
@@ -133,6 +164,20 @@ absl::StatusOr<BackupManifest> run_backup(const BackupOptions& options,
   context.console.line(describe_backup(*manifest));
   if (!options.verify_only) context.console.line(key_backup_advice(options, *manifest));
   return manifest;
+}
+
+void add_backup(CommandLine& line) {
+  auto& options = line.make<BackupOptions>();
+  CLI::App* const command =
+      line.add("backup", kUsesDatabase, [&](Shop& shop) { return backup_main(shop, options); });
+  command->add_option("folder", options.folder, "new folder for the backup")
+      ->required()
+      ->type_name("DIR");
+  command->add_flag("--verify", options.verify_only, "verify the existing backup in DIR")
+      ->excludes("--database");
+  command->add_flag("--quick", options.quick,
+                    "verify by reading the whole archive, without a temporary database");
+  command->footer(kBackupFooter);
 }
 
 }  // namespace bookstore::cli

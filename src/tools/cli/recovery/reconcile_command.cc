@@ -1,5 +1,3 @@
-#include "cli/recovery/reconcile_command.h"
-
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,21 +9,26 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
+#include "cli/commands.h"
 #include "cli/local/readiness_text.h"
 #include "cli/operators/record_command.h"
-#include "cli/orders/orders_command.h"
 #include "cli/recovery/lost_orders.h"
 #include "cli/recovery/reconcile_procedure.h"
 #include "cli/recovery/reconcile_store.h"
 #include "json/json.h"
-#include "platform/certificates.h"
-#include "platform/cluster_startup.h"
 #include "platform/state/endpoints.h"
-#include "postgres/schema_version.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli::reconcile {
 namespace {
+
+struct ReconcileOptions {
+  bool force_new = false;
+  bool accept_provider_loss = false;
+  bool dry_run = false;
+  bool yes = false;
+  std::string resolve, note;  // if `resolve` is set, only marks that lost order as handled
+};
 
 constexpr base::DurationMs kQueryTimeoutMs = 10'000;
 constexpr base::DurationMs kReadinessLagMs = 3'000;
@@ -44,29 +47,13 @@ struct Report {
   bool checkout_open = false;
 };
 
-// Fills in the addresses of the local platform, unless a database is given, and selects TLS.
-absl::StatusOr<ReconcileOptions> with_addresses(ReconcileOptions options) {
-  std::vector<std::string>& members = options.cluster.members;
-  ClusterOptions remote = options.cluster;
-  if (!options.payment.empty()) remote.members.push_back(options.payment);
-  BOOKSTORE_RETURN_IF_ERROR(choose_transport(remote));
-  if (!options.database.empty()) {
-    if (!options.resolve.empty() ||
-        (!options.payment.empty() && (options.force_new || !members.empty())))
-      return options;
-    return absl::InvalidArgumentError("--database also needs --payment and --members");
-  }
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const platform::Endpoints endpoints,
-      platform::running_endpoints(platform::StateDir(options.cluster.state)));
-  if (options.cluster.certificates.empty() && !options.cluster.plaintext)
-    platform::use_transport(endpoints, "operator");
-  options.database = endpoints.database;
-  if (options.payment.empty()) options.payment = endpoints.grpc_address("payment");
-  if (!members.empty()) return options;
-  for (int member = 1; member <= endpoints.executors(); ++member)
-    members.push_back(endpoints.grpc_address(platform::executor_name(member)));
-  return options;
+// With --database, no address comes from the local platform.
+absl::Status locate_services(Shop& shop, const ReconcileOptions& options) {
+  BOOKSTORE_RETURN_IF_ERROR(shop.locate_services(shop.database.empty()));
+  if (!options.resolve.empty() ||
+      (!shop.payment.empty() && (options.force_new || !shop.members.empty())))
+    return absl::OkStatus();
+  return exit_error(kExitUsage, "--database also needs --payment and --members");
 }
 
 std::string explanation_of(const OrderPlan& order) {
@@ -181,9 +168,9 @@ json::Object report_json(const Report& report, bool force_new) {
           {"may_be_lost", may_be_lost}};
 }
 
-absl::Status confirm_plan(const ReconcileOptions& options) {
+absl::Status confirm_plan(const Shop& shop, const ReconcileOptions& options) {
   if (options.yes) return absl::OkStatus();
-  if (!options.cluster.as_json && ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0) {
+  if (!shop.as_json && ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0) {
     std::string input;
     std::cout << "Apply this plan? [y/N] " << std::flush;
     if (std::getline(std::cin, input) && (input == "y" || input == "yes")) return absl::OkStatus();
@@ -193,15 +180,15 @@ absl::Status confirm_plan(const ReconcileOptions& options) {
       options.force_new ? "cluster force-new" : "reconcile", " --yes' with the same options"));
 }
 
-absl::Status confirm_and_apply(const ReconcileOptions& options, Procedure& procedure,
-                               Report& report) {
+absl::Status confirm_and_apply(const Shop& shop, const ReconcileOptions& options,
+                               Procedure& procedure, Report& report) {
   const auto print = [&](const std::string& text) {
-    if (!options.cluster.as_json) std::cout << text << std::endl;
+    if (!shop.as_json) std::cout << text << std::endl;
   };
-  BOOKSTORE_RETURN_IF_ERROR(confirm_plan(options));
+  BOOKSTORE_RETURN_IF_ERROR(confirm_plan(shop, options));
   const std::string confirmed = plan_table(report.assessment.plan);
   const auto id = procedure.apply(report.assessment);
-  record_command(options.database, options.force_new ? "cluster.force_new" : "cluster.reconcile",
+  record_command(shop.database, options.force_new ? "cluster.force_new" : "cluster.reconcile",
                  id.value_or(""), id.ok());
   if (!id.ok()) {
     return absl::Status(id.status().code(),
@@ -223,24 +210,23 @@ absl::Status confirm_and_apply(const ReconcileOptions& options, Procedure& proce
   return absl::OkStatus();
 }
 
-absl::Status run_reconciliation(const ReconcileOptions& given) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ReconcileOptions options, with_addresses(given));
-  const bool as_json = options.cluster.as_json;
+absl::Status run_reconciliation(Shop& shop, const ReconcileOptions& options) {
+  const bool is_local = shop.database.empty();
+  BOOKSTORE_RETURN_IF_ERROR(locate_services(shop, options));
+  const bool as_json = shop.as_json;
   const base::SystemClock clock;
   const auto deadline = [&] { return base::Deadline::after(clock, kQueryTimeoutMs); };
-  postgres::Pool pool({.conninfo = options.database, .connections_max = 2}, clock);
-  BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(pool));
+  BOOKSTORE_ASSIGN_OR_RETURN(postgres::Pool* const pool, shop.pool());
   if (!options.resolve.empty()) {
-    BOOKSTORE_RETURN_IF_ERROR(resolve_lost_order(pool, options.resolve, options.note, deadline()));
-    record_command(options.database, "order.resolve", options.resolve, true);
-    std::puts(as_json ? json::write(json::Object{{"resolved", options.resolve}}).c_str()
-                      : (options.resolve + " is resolved").c_str());
+    BOOKSTORE_RETURN_IF_ERROR(resolve_lost_order(*pool, options.resolve, options.note, deadline()));
+    record_command(shop.database, "order.resolve", options.resolve, true);
+    shop.print(json::Object{{"resolved", options.resolve}}, options.resolve + " is resolved");
     return absl::OkStatus();
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease session, pool.acquire(deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease session, pool->acquire(deadline()));
   if (!options.dry_run) BOOKSTORE_RETURN_IF_ERROR(lock_reconciliation(*session, deadline()));
-  Procedure procedure(pool, {options.cluster.members, options.payment, options.force_new,
-                             options.accept_provider_loss});
+  Procedure procedure(
+      *pool, {shop.members, shop.payment, options.force_new, options.accept_provider_loss});
   auto assessment = procedure.assess();
   if (!assessment.ok()) {
     return absl::Status(assessment.status().code(),
@@ -251,18 +237,18 @@ absl::Status run_reconciliation(const ReconcileOptions& given) {
   if (!as_json) print_plan(report, options.force_new);
   absl::Status result;
   if (report.assessment.plan.needs_new_cluster && !options.dry_run) {
-    result = confirm_and_apply(options, procedure, report);
-    if (report.checkout_open && given.database.empty())
-      wait_for_local_readiness(platform::StateDir(options.cluster.state), clock);
+    result = confirm_and_apply(shop, options, procedure, report);
+    if (report.checkout_open && is_local)
+      wait_for_local_readiness(platform::StateDir(shop.state), clock);
   } else {
     report.checkout_open = report.assessment.survey.checkout_open();
   }
   if (!options.dry_run && (result.ok() || !report.cluster_id.empty()))
-    result.Update(request_refund_syncs(pool, report.assessment.plan, deadline()));
-  auto unresolved = unresolved_lost_orders(pool, deadline());
+    result.Update(request_refund_syncs(*pool, report.assessment.plan, deadline()));
+  auto unresolved = unresolved_lost_orders(*pool, deadline());
   if (!unresolved.ok()) return result.ok() ? unresolved.status() : result;
   report.unresolved = *std::move(unresolved);
-  if (as_json) std::puts(json::write(report_json(report, options.force_new)).c_str());
+  if (as_json) print_json(report_json(report, options.force_new));
   if (!as_json) print_unresolved(report.unresolved);
   return result;
 }
@@ -272,14 +258,83 @@ absl::Status run_reconciliation(const ReconcileOptions& given) {
 
 namespace bookstore::cli {
 
-int reconcile_command(const ReconcileOptions& options) {
-  const absl::Status status = reconcile::run_reconciliation(options);
-  if (status.ok()) return kCtlSuccess;
-  std::fflush(stdout);
-  terminal::fail(status);
-  if (absl::IsInvalidArgument(status)) return kCtlUsage;
-  if (absl::IsNotFound(status)) return kCtlNoSuchOrder;
-  return absl::IsFailedPrecondition(status) ? kCtlRejected : kCtlUnreachable;
+namespace {
+
+using reconcile::ReconcileOptions;
+
+constexpr char kReconcileFooter[] =
+    "Without --yes, the plan is applied only after confirmation on a terminal. An interrupted run\n"
+    "leaves checkout closed; repeat the command to finish it. For processes that './bookstore up'\n"
+    "did not start, specify --database, all --members and --payment.";
+
+absl::Status reconcile_command(const ReconcileOptions& options, Shop& shop) {
+  const absl::Status status = reconcile::run_reconciliation(shop, options);
+  if (absl::IsNotFound(status) && !options.resolve.empty())
+    return exit_error(kExitNoSuchOrder, base::str(status.message()));
+  return mark_unavailable(status);
+}
+
+void add_plan_options(CLI::App* command, ReconcileOptions& options) {
+  command->add_flag("--accept-provider-loss", options.accept_provider_loss,
+                    "continue although the provider lacks operations that it has approved");
+  command->add_flag("--dry-run", options.dry_run, "print the plan and change nothing");
+  command->add_flag("-y,--yes", options.yes, "apply the plan without confirmation")
+      ->excludes("--dry-run");
+}
+
+}  // namespace
+
+void add_reconcile(CommandLine& line) {
+  auto& options = line.make<ReconcileOptions>();
+  CLI::App* const command = line.add("reconcile", kUsesAllServices,
+                                     std::bind_front(reconcile_command, std::cref(options)));
+  add_plan_options(command, options);
+  const auto not_empty = [](const std::string& text) -> std::string {
+    return text.empty() ? "must not be empty" : "";
+  };
+  CLI::Option* const resolve =
+      command->add_option("--resolve", options.resolve, "only mark this lost order as handled")
+          ->check(not_empty)
+          ->excludes("--dry-run")
+          ->type_name("ORDER");
+  resolve->needs(
+      command->add_option("--note", options.note, "how it was handled, such as 'refunded'")
+          ->check([](const std::string& text) -> std::string {
+            return text.empty() ? "must state how the order was handled, such as 'refunded'" : "";
+          })
+          ->needs(resolve)
+          ->type_name("TEXT"));
+  command->footer(
+      std::string(
+          "Reads the payment provider, the members' Raft logs and the database, and prints a plan. "
+          "The\n"
+          "plan completes captured orders, resubmits or aborts the other unfinished ones, and "
+          "records\n"
+          "lost orders, which the database cannot complete. A new Raft cluster then reopens "
+          "checkout.\n"
+          "Needs a leader, or else all members; if a majority is lost, use 'cluster force-new'.\n"
+          "Unresolved lost orders are always listed. A charged one is never charged again under "
+          "its\n"
+          "Idempotency-Key, even after --resolve.\n") +
+      kReconcileFooter);
+}
+
+void add_force_new(CommandLine& line, CLI::App* cluster) {
+  auto& options = line.make<ReconcileOptions>();
+  options.force_new = true;
+  CLI::App* const command =
+      line.add(cluster, "force-new", "Start a new cluster after the loss of a majority",
+               kUsesAllServices, std::bind_front(reconcile_command, std::cref(options)));
+  add_plan_options(command, options);
+  command->footer(
+      std::string("Reconciles the database with the payment provider and any surviving "
+                  "logs, prints what may be\n"
+                  "lost, and starts a new cluster from the database. Start the surviving "
+                  "members first. The old\n"
+                  "cluster is fenced: a member that returns archives its log and joins "
+                  "the new one. Rejected\n"
+                  "while there is a leader.\n") +
+      kReconcileFooter);
 }
 
 }  // namespace bookstore::cli

@@ -1,5 +1,7 @@
 #include "cli/recovery/restore_command.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -13,6 +15,7 @@
 #include "base/bytes.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "cli/commands.h"
 #include "cli/operators/record_command.h"
 #include "cluster_record/cluster_store.h"
 #include "crypto/hash.h"
@@ -433,11 +436,64 @@ class Restore {
   RestoreResult result_;
 };
 
+constexpr char kRestoreFooter[] =
+    "Checks the backup and the key, then creates a new database. The platform must be stopped.\n"
+    "If the state folder has no executor logs, the shop sells after 'up'. If it has, or with\n"
+    "--database, checkout stays closed until 'reconcile' has looked for later orders.\n"
+    "--database is an empty external database to load DIR into or, without DIR, one that was\n"
+    "restored to a point in time.\n"
+    "Stop the original shop first; a copy for a drill needs its own provider ledger.\n"
+    "An interrupted restore can be repeated; until then, 'up' refuses the state folder.\n\n"
+    "Examples:\n"
+    "  ./bookstore restore /backup/shop-2026-12-26 --key /keys/platform.key\n"
+    "  ./bookstore restore /backup/shop-2026-12-26 --replace   # keeps the logs and the key\n"
+    "  ./bookstore restore --database URL   # after a point-in-time recovery of that database";
+
+Outcome restore_main(const Shop& shop, RestoreOptions options) {
+  options.state = shop.state;
+  if (shop.database != platform::kPrivateDatabase) options.database = shop.database;
+  platform::StopSignal stop;
+  terminal::Console console(shop.as_json ? stderr : stdout);
+  const auto result = run_restore(options, {console, stop});
+  if (!result.ok())
+    return options.database.empty() ? result.status() : mark_unavailable(result.status());
+  const json::Object summary{{"orders_until", result->orders_until},
+                             {"orders", result->orders},
+                             {"checkout_closed", result->checkout_closed}};
+  if (shop.as_json) print_json(summary);
+  return 0;
+}
+
 }  // namespace
 
 absl::StatusOr<RestoreResult> run_restore(const RestoreOptions& options,
                                           const BackupContext& context) {
   return Restore(options, context).run();
+}
+
+void add_restore(CommandLine& line) {
+  auto& options = line.make<RestoreOptions>();
+  CLI::App* const command =
+      line.add("restore", kUsesDatabase, [&](Shop& shop) { return restore_main(shop, options); });
+  command->add_option("backup", options.backup, "folder that 'backup' wrote")->type_name("DIR");
+  command
+      ->add_option("--key", options.key,
+                   "the shop's platform key (default: the one in the state folder)")
+      ->type_name("FILE");
+  command
+      ->add_flag("--without-key", options.without_key,
+                 "restore although the key is lost; continue with 'up --reset-key'")
+      ->excludes("--key");
+  command->add_flag("--replace", options.replace, "move the state folder's current database aside");
+  command
+      ->add_flag("--new-cluster", options.new_cluster,
+                 "no executor has its log any more: sell without 'reconcile'")
+      ->needs("--database");
+  command
+      ->add_flag("--keep-closed", options.keep_closed,
+                 "execute no order until 'reconcile' has run, even without executor logs")
+      ->excludes("--new-cluster");
+  command->footer(kRestoreFooter);
 }
 
 }  // namespace bookstore::cli

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC1091,SC2034
-# Points `bookstore` and `bookstorectl` at this server's shop. As root, run: . /etc/bookstore/operator.sh
+# Points `bookstore` at this server's shop. As root, run: . /etc/bookstore/operator.sh
 set -a
 . /etc/bookstore/bookstore.env
 . /etc/bookstore/migrate.env

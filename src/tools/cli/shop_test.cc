@@ -1,8 +1,9 @@
-#include "cli/admin_client.h"
+#include "cli/shop.h"
 
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
+#include "base/file.h"
 #include "base/random.h"
 #include "http/server.h"
 #include "platform/os/ports.h"
@@ -11,7 +12,7 @@
 namespace bookstore::cli {
 namespace {
 
-TEST(FindAdmin, SelectsTheRespondingOrchestrator) {
+TEST(Shop, AdminSelectsTheRespondingOrchestrator) {
   const base::SystemClock clock;
   base::SystemRandom random;
   std::string folder = ::testing::TempDir() + "/bookstore-admins-XXXXXX";
@@ -21,15 +22,18 @@ TEST(FindAdmin, SelectsTheRespondingOrchestrator) {
   const platform::Endpoints endpoints{
       .http_port = platform::choose_consecutive_ports(2, random).value(), .orchestrators = 2};
   ASSERT_TRUE(platform::write_endpoints(state.endpoints(), endpoints).ok());
-  const auto port_found = [&] {
-    return find_admin({.state = folder, .token_file = "token"}, clock).value().address.port;
+  const std::string token = folder + "/token";
+  ASSERT_TRUE(base::write_file(token, std::string(64, 'a'), {.mode = 0600}).ok());
+  const auto url_found = [&] {
+    Shop shop(ShopOptions{.state = folder, .token_file = token});
+    return shop.admin().value()->target().url;
   };
-  EXPECT_EQ(port_found(), endpoints.http_port_of(1)) << "if none responds, the first is selected";
+  EXPECT_EQ(url_found(), endpoints.http_url(1)) << "if none responds, the first is selected";
 
   http::Router router;
   http::Server second({.listen = endpoints.http_address(2)}, router, clock, random);
   ASSERT_TRUE(second.start().ok());
-  EXPECT_EQ(port_found(), endpoints.http_port_of(2));
+  EXPECT_EQ(url_found(), endpoints.http_url(2));
   std::filesystem::remove_all(folder);
 }
 

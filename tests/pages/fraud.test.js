@@ -67,7 +67,7 @@ test('the scorer changes only after confirmation', async (t) => {
   await page.route('**/admin/v1/fraud/models', (route) => route.fulfill({ json: { rules_version: 'r1', items } }));
   await page.route('**/admin/v1/fraud/models/**', (route) => {
     posted.push(route.request().url().split('/models/')[1]);
-    return route.fulfill({ status: 204 });
+    return route.fulfill({ json: { previous_version: 'm1' } });
   });
   const click = (name) => page.getByRole('button', { name }).click();
   await page.getByRole('link', { name: 'Fraud' }).click();

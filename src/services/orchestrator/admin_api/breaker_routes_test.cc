@@ -6,7 +6,7 @@
 
 #include "failure_policy/policy_file.h"
 #include "json/json.h"
-#include "orchestrator/middleware/openapi.h"
+#include "orchestrator/gateway/openapi.h"
 #include "rpc/breaker_wire.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
@@ -44,8 +44,10 @@ TEST_F(BreakerRoutesTest, ActivePolicyMatchesSchema) {
   const auto response = admin_request("GET", "policy");
   ASSERT_EQ(response.status, 200);
   const json::Value body = *json::parse(response.body);
+  const json::Value document =
+      json::parse(schemas_text(), {.max_bytes = SIZE_MAX, .max_depth = 32}).value();
   for (const auto& field :
-       openapi().at_pointer("/components/schemas/ActivePolicy/properties").as_object())
+       document.at_pointer("/components/schemas/ActivePolicy/properties").as_object())
     EXPECT_TRUE(body.as_object().contains(field.key())) << field.key();
   EXPECT_EQ(body.at_pointer("/policy/calls/verification/checkout/fallback"), "refuse");
   EXPECT_EQ(body.at("file_error"), "policy.json: /name: is missing");

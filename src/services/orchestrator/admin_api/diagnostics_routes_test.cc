@@ -10,7 +10,7 @@
 #include "json/json.h"
 #include "orchestrator/admin_api/breaker_routes.h"
 #include "orchestrator/admin_api/status_stream.h"
-#include "orchestrator/middleware/openapi.h"
+#include "orchestrator/gateway/openapi.h"
 #include "tests/fakes/base/fake_clock.h"
 
 namespace bookstore::orchestrator {
@@ -30,8 +30,10 @@ executor_client::MemberStatus member(uint64_t id, uint64_t term, bool is_leader)
 
 std::set<std::string> schema_fields(const std::string& schema) {
   std::set<std::string> names;
+  const json::Value document =
+      json::parse(schemas_text(), {.max_bytes = SIZE_MAX, .max_depth = 32}).value();
   for (const auto& field :
-       openapi().at("components").at("schemas").at(schema).at("properties").as_object()) {
+       document.at("components").at("schemas").at(schema).at("properties").as_object()) {
     names.emplace(field.key());
   }
   return names;

@@ -17,13 +17,13 @@ bookstore_library(NAME cli LAYER 7
   HDRS admin_client.h cli.h command_line.h command_summary.h commands.h exit_code.h shop.h
        audit/audit.h audit/causality_check.h audit/damaged_orders.h audit/provider_ledger.h audit/refund_queries.h
        catalogue/embed_jsonl.h catalogue/import_report_text.h
-       demo/demo.h demo/demo_load.h demo/fault_server.h demo/shop_client.h
+       demo/demo.h demo/fault_server.h demo/shop_client.h
        fraud/backtest_report.h fraud/past_orders.h
        local/readiness_text.h
        operators/record_command.h
-       orders/event_descriptions.h orders/order_text.h orders/order_trace.h orders/override_periods.h
+       orders/event_descriptions.h orders/order_text.h orders/order_trace.h
        orders/timeline_diagram.h
-       recovery/backup_command.h recovery/backup_folder.h recovery/lost_orders.h recovery/reconcile_members.h
+       recovery/backup_command.h recovery/backup_folder.h recovery/reconcile_members.h
        recovery/reconcile_procedure.h recovery/reconcile_store.h recovery/restore_command.h
        suggestions/study_options.h
   SRCS admin_client.cc cli.cc command_line.cc exit_code.cc shop.cc
@@ -32,7 +32,7 @@ bookstore_library(NAME cli LAYER 7
        catalogue/embed_command.cc catalogue/embed_jsonl.cc catalogue/export_command.cc catalogue/import_command.cc
        catalogue/import_report_text.cc
        cluster/breakers_command.cc cluster/cluster_command.cc
-       demo/demo.cc demo/demo_load.cc demo/fault_server.cc demo/shop_client.cc demo/smoke.cc
+       demo/demo.cc demo/fault_server.cc demo/shop_client.cc demo/smoke.cc
        deploy/migrate_command.cc deploy/secrets_command.cc
        fraud/backtest_command.cc fraud/backtest_report.cc fraud/fraud_command.cc fraud/model_commands.cc
        fraud/past_orders.cc
@@ -40,8 +40,8 @@ bookstore_library(NAME cli LAYER 7
        local/status_command.cc local/up_down.cc
        operators/audit_log_command.cc operators/record_command.cc operators/tokens_command.cc
        orders/customers_command.cc orders/event_descriptions.cc orders/explain_command.cc orders/order_text.cc
-       orders/order_trace.cc orders/orders_command.cc orders/override_periods.cc orders/timeline_diagram.cc
-       recovery/backup_command.cc recovery/backup_folder.cc recovery/lost_orders.cc recovery/reconcile_command.cc
+       orders/order_trace.cc orders/orders_command.cc orders/timeline_diagram.cc
+       recovery/backup_command.cc recovery/backup_folder.cc recovery/reconcile_command.cc
        recovery/reconcile_members.cc recovery/reconcile_procedure.cc recovery/reconcile_store.cc
        recovery/restore_command.cc
        suggestions/fit_command.cc suggestions/study_options.cc suggestions/suggestions_command.cc
@@ -55,7 +55,7 @@ bookstore_library(NAME cli LAYER 7
   EXTERNAL absl cli11 threads)
 
 bookstore_test(NAME cli_test LABELS fast database DEPS cli ids postgres_test_database
-  SRCS shop_test.cc audit/audit_test.cc command_summary_test.cc command_line_test.cc cli_test.cc catalogue/embed_jsonl_test.cc orders/override_periods_test.cc log_events_test.cc orders/order_trace_test.cc orders/order_text_test.cc
+  SRCS shop_test.cc audit/audit_test.cc command_summary_test.cc command_line_test.cc cli_test.cc catalogue/embed_jsonl_test.cc log_events_test.cc orders/order_trace_test.cc orders/order_text_test.cc
        demo/shop_client_test.cc orders/timeline_diagram_test.cc local/status_command_test.cc local/readiness_text_test.cc
        demo/fault_server_test.cc fraud/backtest_command_test.cc)
 

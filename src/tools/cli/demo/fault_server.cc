@@ -1,22 +1,237 @@
 #include "cli/demo/fault_server.h"
 
+#include <pthread.h>
+
 #include <algorithm>
+#include <array>
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <deque>
 #include <map>
+#include <memory>
 #include <mutex>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
+#include "base/clock.h"
 #include "base/concurrency/worker_pool.h"
+#include "base/random.h"
 #include "base/status.h"
 #include "cli/audit/audit.h"
-#include "cli/demo/demo_load.h"
+#include "cli/demo/shop_client.h"
 #include "crypto/secret.h"
 #include "http/problem.h"
 #include "http/server.h"
+#include "ids/ids.h"
 #include "json/json.h"
+#include "platform/state/endpoints.h"
+#include "postgres/decode.h"
+#include "postgres/pool.h"
 
 namespace bookstore::cli {
 namespace {
+
+// Generates checkout traffic for fault injection (`up --fault-injection`), so that the effect of a
+// fault on shoppers is visible. Each simulated shopper is a thread that follows the API's retry
+// contract: it uses one idempotency key per purchase and retries, on the next orchestrator, for up
+// to a minute until it gets a final response (anything but 429, 5xx or 409 `in_progress`).
+// Thread-safe.
+class DemoLoad {
+ public:
+  // Maximum rate in orders per second.
+  static constexpr int kRateMax = 20;
+
+  // All arguments must outlive this object. The initial rate is 0.
+  DemoLoad(const platform::Endpoints& endpoints, postgres::Pool& pool, const base::Clock& clock,
+           base::Random& random);
+  // Abandons retries and waits for the requests in flight, each of which times out after 10 s.
+  ~DemoLoad();
+  DemoLoad(const DemoLoad&) = delete;
+  DemoLoad& operator=(const DemoLoad&) = delete;
+
+  // Clamps the rate to [0, kRateMax]. At 0 no new purchases start; those in flight still finish.
+  void set_rate(int orders_per_second);
+
+  struct Stats {
+    int per_second = 0;      // configured rate
+    uint64_t accepted = 0;   // received 202
+    uint64_t rejected = 0;   // any other final response, none within a minute, or no book to order
+    uint64_t retries = 0;    // requests that were retried
+    uint64_t in_flight = 0;  // purchases in flight
+  };
+  Stats stats() const;
+  // Returns the ids of the most recent kAcceptedMax accepted orders.
+  std::vector<std::string> accepted_orders() const;
+
+ private:
+  static constexpr size_t kShoppers = 16;
+  static constexpr size_t kAcceptedMax = 10'000;
+
+  void run_shopper(size_t first_client);
+  // These two block, and return false on shutdown.
+  bool wait_for_turn();
+  bool wait_before_retry(base::DurationMs pause_ms);
+  // Returns a book with enough stock, or "" if there is none or the query fails.
+  std::string choose_book();
+  // Returns the order id, or "" after a rejection, a timeout or shutdown.
+  std::string buy(std::vector<std::unique_ptr<http::Client>>& clients, size_t& client_index,
+                  const std::string& body);
+
+  const platform::Endpoints& endpoints_;
+  postgres::Pool& pool_;
+  const base::Clock& clock_;
+  base::Random& random_;
+  mutable std::mutex mutex_;  // guards all fields below except threads_
+  std::condition_variable changed_;
+  Stats stats_;
+  base::SteadyMs next_purchase_ms_ = 0;  // earliest start of the next purchase
+  std::deque<std::string> accepted_;
+  std::vector<std::string> books_;
+  bool stopping_ = false;
+  std::vector<std::thread> threads_;
+};
+
+constexpr base::DurationMs kPurchaseTimeoutMs = 60'000;
+constexpr base::DurationMs kAttemptTimeoutMs = 10'000;
+constexpr base::DurationMs kRetryIntervalMs = 250;
+constexpr base::DurationMs kBookQueryTimeoutMs = 1'000;
+
+constexpr postgres::Statement kStockedBooks{
+    "SELECT book_id FROM inventory.published_stock JOIN catalogue.published_books USING (book_id) "
+    "WHERE free >= 20 AND price_minor BETWEEN 500 AND 2500 ORDER BY random() LIMIT 200"};
+
+constexpr std::array kClasses = {"express", "standard", "standard", "economy"};
+
+bool is_final(const absl::StatusOr<http::Response>& response) {
+  if (!response.ok() || response->status == 429 || response->status >= 500) return false;
+  const auto body = json::parse(response->body);
+  return response->status != 409 || !body.ok() || text_at(*body, "/code") != "in_progress";
+}
+
+DemoLoad::DemoLoad(const platform::Endpoints& endpoints, postgres::Pool& pool,
+                   const base::Clock& clock, base::Random& random)
+    : endpoints_(endpoints), pool_(pool), clock_(clock), random_(random) {
+  for (size_t shopper = 0; shopper < kShoppers; ++shopper) {
+    threads_.emplace_back([this, shopper] {
+      pthread_setname_np(pthread_self(), "shopper");
+      run_shopper(shopper);
+    });
+  }
+}
+
+DemoLoad::~DemoLoad() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  for (std::thread& thread : threads_) thread.join();
+}
+
+void DemoLoad::set_rate(int orders_per_second) {
+  {
+    const std::lock_guard lock(mutex_);
+    stats_.per_second = std::clamp(orders_per_second, 0, kRateMax);
+  }
+  changed_.notify_all();
+}
+
+DemoLoad::Stats DemoLoad::stats() const {
+  const std::lock_guard lock(mutex_);
+  return stats_;
+}
+
+std::vector<std::string> DemoLoad::accepted_orders() const {
+  const std::lock_guard lock(mutex_);
+  return {accepted_.begin(), accepted_.end()};
+}
+
+void DemoLoad::run_shopper(size_t first_client) {
+  std::vector<std::unique_ptr<http::Client>> clients;
+  for (int instance = 1; instance <= endpoints_.orchestrators; ++instance) {
+    clients.push_back(std::make_unique<http::Client>(endpoints_.http_host(),
+                                                     endpoints_.http_port_of(instance), clock_));
+  }
+  size_t client_index = first_client % clients.size();
+  while (wait_for_turn()) {
+    const std::string book_id = choose_book();
+    const std::string order_id =
+        book_id.empty() ? ""
+                        : buy(clients, client_index,
+                              checkout_body(make_shopper(clock_, random_), {book_id, 1},
+                                            kClasses[random_.below(kClasses.size())]));
+    const std::lock_guard lock(mutex_);
+    --stats_.in_flight;
+    ++(order_id.empty() ? stats_.rejected : stats_.accepted);
+    if (order_id.empty()) continue;
+    accepted_.push_back(order_id);
+    if (accepted_.size() > kAcceptedMax) accepted_.pop_front();
+  }
+}
+
+// Blocks until the next purchase is due. Returns false on shutdown. If all shoppers are busy,
+// missed slots are skipped and not made up later.
+bool DemoLoad::wait_for_turn() {
+  std::unique_lock lock(mutex_);
+  while (!stopping_) {
+    const base::SteadyMs now_ms = clock_.steady_ms();
+    if (stats_.per_second == 0) {
+      changed_.wait(lock);
+    } else if (next_purchase_ms_ > now_ms) {
+      changed_.wait_for(lock, std::chrono::milliseconds(next_purchase_ms_ - now_ms));
+    } else {
+      next_purchase_ms_ = now_ms + 1'000 / stats_.per_second;
+      ++stats_.in_flight;
+      return true;
+    }
+  }
+  return false;
+}
+
+bool DemoLoad::wait_before_retry(base::DurationMs pause_ms) {
+  std::unique_lock lock(mutex_);
+  ++stats_.retries;
+  return !changed_.wait_for(lock, std::chrono::milliseconds(pause_ms),
+                            [this] { return stopping_; });
+}
+
+std::string DemoLoad::choose_book() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (!books_.empty()) return books_[random_.below(books_.size())];
+  }
+  const auto stocked = postgres::all<std::string>(
+      pool_.query(kStockedBooks, {}, base::Deadline::after(clock_, kBookQueryTimeoutMs)));
+  if (!stocked.ok() || stocked->empty()) return "";
+  const std::lock_guard lock(mutex_);
+  books_ = *stocked;
+  return books_[random_.below(books_.size())];
+}
+
+std::string DemoLoad::buy(std::vector<std::unique_ptr<http::Client>>& clients, size_t& client_index,
+                          const std::string& body) {
+  const std::string key = "demo-load-" + ids::make_ulid(clock_, random_);
+  const base::Deadline deadline = base::Deadline::after(clock_, kPurchaseTimeoutMs);
+  do {
+    const auto response = clients[client_index]->request(
+        "POST", "/v1/checkout", {{"Content-Type", "application/json"}, {"Idempotency-Key", key}},
+        body, deadline.at_most(clock_, kAttemptTimeoutMs));
+    if (is_final(response)) {
+      const auto order = json::parse(response->body);
+      if (response->status == 202 && order.ok()) return text_at(*order, "/id");
+      const std::lock_guard lock(mutex_);
+      books_.clear();  // a cached book may be sold out
+      return "";
+    }
+    client_index = (client_index + 1) % clients.size();
+  } while (!deadline.passed(clock_) && wait_before_retry(kRetryIntervalMs));
+  return "";
+}
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 using platform::Fault;

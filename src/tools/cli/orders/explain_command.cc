@@ -6,7 +6,6 @@
 #include "cli/demo/shop_client.h"
 #include "cli/orders/order_text.h"
 #include "cli/orders/order_trace.h"
-#include "cli/orders/override_periods.h"
 #include "ids/ids.h"
 #include "platform/state/state_dir.h"
 #include "telemetry/log_parser.h"

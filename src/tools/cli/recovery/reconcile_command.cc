@@ -12,7 +12,6 @@
 #include "cli/commands.h"
 #include "cli/local/readiness_text.h"
 #include "cli/operators/record_command.h"
-#include "cli/recovery/lost_orders.h"
 #include "cli/recovery/reconcile_procedure.h"
 #include "cli/recovery/reconcile_store.h"
 #include "json/json.h"

@@ -1,5 +1,8 @@
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "absl/status/statusor.h"
 #include "base/random.h"
 #include "cli/audit/provider_ledger.h"
@@ -8,7 +11,6 @@
 #include "postgres/pool.h"
 
 // The SQL of `reconcile`. All functions block until their deadline and return the database's error.
-
 namespace bookstore::cli::reconcile {
 
 // The approved operations in payment.ledger that have not been found at the provider.
@@ -52,5 +54,22 @@ absl::Status request_refund_syncs(postgres::Pool& pool, const Plan& plan, base::
 // Excludes other reconciliations until `connection` is closed.
 // Returns FailedPrecondition if another one is running.
 absl::Status lock_reconciliation(postgres::Connection& connection, base::Deadline deadline);
+
+struct UnresolvedOrder {
+  std::string order_id;
+  LostOrder lost;
+};
+
+// Returns the lost orders that no operator has resolved, sorted by id.
+absl::StatusOr<std::vector<UnresolvedOrder>> unresolved_lost_orders(postgres::Pool& pool,
+                                                                    base::Deadline deadline);
+
+// Marks a lost order as handled. Its Idempotency-Key stays protected. Returns NotFound if there is
+// no such lost order, and FailedPrecondition if it is already resolved.
+absl::Status resolve_lost_order(postgres::Pool& pool, const std::string& order_id,
+                                const std::string& note, base::Deadline deadline);
+
+// Returns what the operator should do about a lost order.
+std::string remedy_for(const LostOrder& lost);
 
 }  // namespace bookstore::cli::reconcile

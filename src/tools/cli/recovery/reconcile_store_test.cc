@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "cli/audit/damaged_orders.h"
-#include "cli/recovery/lost_orders.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::cli::reconcile {

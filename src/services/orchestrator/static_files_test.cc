@@ -54,7 +54,7 @@ TEST_F(StaticFilesTest, PagesAreReturnedWithMessagesAndSameOriginPolicy) {
   ASSERT_TRUE(pages.ok());
   EXPECT_EQ(pages->templates.at("/orders/{id}"), "<!doctype html>");
   EXPECT_EQ(pages->messages.at("de").at("static.more"), "Mehr");
-  EXPECT_TRUE(pages->messages.contains(kDefaultPageLanguage));
+  EXPECT_TRUE(pages->messages.contains(catalogue_routes::kDefaultPageLanguage));
   EXPECT_EQ(pages->headers.get("Referrer-Policy"), "same-origin");
   const std::string policy(pages->headers.get("Content-Security-Policy"));
   EXPECT_THAT(policy, HasSubstr("default-src 'none'; script-src 'self';"));

@@ -52,6 +52,17 @@ def test_commands_and_large_imports_reach_the_admin_api_below_the_sub_path(shop,
     assert response.status == 200, response.read()
 
 
+def test_commands_give_the_same_results_through_the_proxy_as_locally(shop, proxy, bookstore, tmp_path):
+    remote = ["--url", f"https://localhost:{proxy.port}/shop", "--token-file", shop.state / "admin.token",
+              "--ca-file", proxy.certificate]
+    file = tmp_path / "books.csv"
+    file.write_text("id,title,price,currency\nbk_0001,Renamed,5.00,EUR\nremote_1,A New Book,6.00,EUR\n")
+    for command in (["export"], ["import", file, "--check"], ["fraud", "models"]):
+        assert bookstore(*command, *remote) == shop.run(*command)
+    assert "leader" in bookstore("cluster", "status", *remote)
+    assert "completed" in bookstore("demo", "--smoke", *remote)
+
+
 @pytest.mark.skipif(not shutil.which("npm"), reason="the browser tests need Node.js")
 def test_shop_and_console_work_in_a_browser_below_the_sub_path(shop, proxy):
     if not (PAGES / "node_modules").exists():

@@ -162,3 +162,4 @@ def test_model_is_trained_shadowed_promoted_and_demoted(platform, tmp_path, monk
     verbs = ("demote", "force_promote", "import", "promote", "train")
     assert sorted(sql(shop.database, entries + "'ok'")) == [f"fraud_model.{verb}" for verb in verbs]
     assert sql(shop.database, entries + "'failed'") == ["fraud_model.promote"] * 2
+    assert sql(shop.database, entries + "'ok' AND target = 'copy' ORDER BY action")[0] == "fraud_model.demote"

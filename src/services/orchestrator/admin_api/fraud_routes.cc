@@ -499,7 +499,12 @@ constexpr api::Route kDemoteFraudModel{
 };
 
 api::Deferred demote_model(rpc::Client& fraud, api::Call& call) {
-  return call_fraud(fraud, call, contracts::fraud::kDemoteModel, {}, demotion_json);
+  // call_fraud() keeps `call` alive.
+  const auto report = [&call](const contracts::fraud::DemoteModelReply& reply) {
+    call.extend_audit_target(reply.previous_version());
+    return demotion_json(reply);
+  };
+  return call_fraud(fraud, call, contracts::fraud::kDemoteModel, {}, report);
 }
 
 }  // namespace

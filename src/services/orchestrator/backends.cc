@@ -156,7 +156,7 @@ api::Routes Backends::api_routes(const process::Readiness& readiness,
                               .services = {&verification, &payment, &fraud, &suggestions}});
   add_cluster_routes(routes, executor, leaders, status_stream);
   add_diagnostics_routes(routes, orders, options.values.text("logs"));
-  add_fault_routes(routes, options.values.text("fault-server"));
+  fault_threads = add_fault_routes(routes, options.values.text("fault-server"));
   add_public_health_routes(routes, readiness);
   add_openapi_route(routes, options.site.url.base_path);
   return routes;

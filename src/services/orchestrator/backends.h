@@ -79,6 +79,7 @@ struct Backends {
   StatusStream status_stream;
   ordering_routes::SubscriptionRegistry subscriptions;
   ordering_routes::OrderChangeListener order_changes;
+  std::unique_ptr<base::WorkerPool> fault_threads;  // Null without fault injection.
 };
 
 }  // namespace bookstore::orchestrator

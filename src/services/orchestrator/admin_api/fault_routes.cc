@@ -4,7 +4,6 @@
 #include <memory>
 
 #include "api/request_headers.h"
-#include "base/concurrency/worker_pool.h"
 #include "http/client.h"
 #include "telemetry/log.h"
 
@@ -20,8 +19,8 @@ constexpr base::DurationMs kForwardTimeoutMs = 3'000;
 // injected fault that freezes the database can block all database threads.
 class SupervisorClient {
  public:
-  explicit SupervisorClient(const std::string& endpoint)
-      : secret_(endpoint.substr(0, endpoint.find('@'))) {
+  SupervisorClient(const std::string& endpoint, base::WorkerPool& threads)
+      : secret_(endpoint.substr(0, endpoint.find('@'))), threads_(threads) {
     const std::string port = endpoint.substr(endpoint.rfind(':') + 1);
     std::from_chars(port.data(), port.data() + port.size(), port_);
   }
@@ -57,7 +56,7 @@ class SupervisorClient {
 
   const std::string secret_;
   int port_ = 0;
-  base::WorkerPool threads_{"fault-inject", 2, 16};
+  base::WorkerPool& threads_;
 };
 
 using SupervisorPtr = std::shared_ptr<SupervisorClient>;  // Null if fault injection is disabled.
@@ -122,11 +121,17 @@ api::DeferredResult inject_fault(const SupervisorPtr& supervisor, api::Call& cal
 
 }  // namespace
 
-void add_fault_routes(api::Routes& routes, const std::string& fault_server) {
-  const SupervisorPtr supervisor =
-      fault_server.empty() ? nullptr : std::make_shared<SupervisorClient>(fault_server);
+std::unique_ptr<base::WorkerPool> add_fault_routes(api::Routes& routes,
+                                                   const std::string& fault_server) {
+  std::unique_ptr<base::WorkerPool> threads;
+  SupervisorPtr supervisor;
+  if (!fault_server.empty()) {
+    threads = std::make_unique<base::WorkerPool>("fault-inject", 2, 16);
+    supervisor = std::make_shared<SupervisorClient>(fault_server, *threads);
+  }
   routes.add(kGetFaultInjection, show_faults, supervisor);
   routes.add(kInjectFault, inject_fault, supervisor);
+  return threads;
 }
 
 }  // namespace bookstore::orchestrator

@@ -186,6 +186,8 @@ def test_card_number_given_as_a_target_is_not_stored(shop, tmp_path):
     failure(shop, "fraud", "lists", "remove", card)
     assert request(shop, "POST", f"/admin/v1/fraud/models/{card}/promote", token=admin_token(shop)).status == 404
     import_model(shop, tmp_path, card)
-    wait_for(lambda: shop.run("audit-log", "--json").count("[card number]") == 4, "four masked targets")
+    shop.run("fraud", "promote", "--force")
+    shop.run("fraud", "demote")
+    wait_for(lambda: shop.run("audit-log", "--json").count("[card number]") == 6, "six masked targets")
     assert card not in shop.run("audit-log", "--json")
     assert card not in (shop.state / "logs" / "orchestrator.log").read_text()

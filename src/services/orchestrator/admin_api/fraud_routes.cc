@@ -6,6 +6,7 @@
 
 #include "api/request_headers.h"
 #include "catalogue/import/text_encoding.h"
+#include "checkout/api/card_number.h"
 #include "learning/data_file.h"
 #include "orchestrator/admin_api/fraud_formats.h"
 #include "ordering_routes/fraud_labels.h"
@@ -501,7 +502,8 @@ constexpr api::Route kDemoteFraudModel{
 api::Deferred demote_model(rpc::Client& fraud, api::Call& call) {
   // call_fraud() keeps `call` alive.
   const auto report = [&call](const contracts::fraud::DemoteModelReply& reply) {
-    call.extend_audit_target(reply.previous_version());
+    const std::string& version = reply.previous_version();
+    call.extend_audit_target(checkout::contains_card_number(version) ? "[card number]" : version);
     return demotion_json(reply);
   };
   return call_fraud(fraud, call, contracts::fraud::kDemoteModel, {}, report);

@@ -2,7 +2,7 @@
 # build with BOOKSTORE_CRASH_POINTS; its list of cases is tested in every build.
 add_library(crash_point_cases STATIC cases.cc result_table.cc)
 target_include_directories(crash_point_cases PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-target_link_libraries(crash_point_cases PUBLIC base)
+target_link_libraries(crash_point_cases PUBLIC crash)
 
 bookstore_test(NAME crash_point_table_test LABELS fast pure DEPS crash_point_cases
   SRCS table_test.cc)

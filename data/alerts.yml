@@ -61,7 +61,10 @@ groups:
           summary: "Order execution has been paused for five minutes because of {{ $labels.participant }}."
           description: "The service is unavailable or its circuit breaker is forced open; `bookstore cluster why` shows which. Orders are still accepted, and execution resumes automatically when the cause is removed."
       - alert: ExecutorStateMismatch
-        expr: max(bookstore_executor_states_differing) > 0
+        # A member can recover between two scrapes, so the gauge alone would miss it.
+        expr: >-
+          max(bookstore_executor_states_differing) > 0
+          or max(increase(bookstore_executor_state_differences_total[15m])) > 0
         labels: {severity: page}
         annotations:
           summary: "An executor's state differs from the majority's."

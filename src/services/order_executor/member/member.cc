@@ -68,7 +68,8 @@ absl::Status Member::open_directory(base::SteadyMs now_ms, std::vector<std::stri
     BOOKSTORE_RETURN_IF_ERROR(archive_log(disk_, /*keep=*/true));
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string divergence, discard_diverged_state(disk_));
-  if (!divergence.empty()) notes.push_back(divergence);
+  had_diverged_ = !divergence.empty();
+  if (had_diverged_) notes.push_back(divergence);
   BOOKSTORE_RETURN_IF_ERROR(check_data_directory(disk_, config_.replica.driver));
   BOOKSTORE_ASSIGN_OR_RETURN(replica_,
                              Replica::start(disk_, config_.replica, random_, now_ms, notes));

@@ -69,6 +69,8 @@ class Member {
 
   // Returns the directory's cluster id, or an empty string.
   std::string cluster_id() const { return identity_ ? identity_->cluster_id : ""; }
+  // Returns true if this start discarded a diverged state (rule G7).
+  bool had_diverged() const { return had_diverged_; }
 
   // Returns the next request if one is due. At most one is in flight.
   std::optional<cluster_record::Request> next_database_request(base::SteadyMs now_ms);
@@ -212,6 +214,8 @@ class Member {
   base::SteadyMs order_comparison_due_ms_ = 0;
   OrderComparison order_comparison_;
   cluster_record::Closure mismatch_;
+
+  bool had_diverged_ = false;
 
   // Joining.
   uint64_t nonce_;

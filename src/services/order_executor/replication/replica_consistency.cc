@@ -37,7 +37,11 @@ void Replica::receive_metadata(raft::NodeId from, const PeerMetadata& metadata,
   if (metadata.repairing) repairing_peers_.insert(from);
   const absl::Status readable = check_format(metadata.cluster_format, metadata.cluster_version);
   if (!readable.ok()) outdated_ = base::str(readable.message());
-  hash_check_.merge(metadata.hash_round);
+  // A follower ignores the other hashes until the leader has its own. If it halted before sending
+  // that, no running member would report the divergence.
+  StateHashCheck::Round theirs = metadata.hash_round;
+  if (!leader_state_ && !theirs.hashes.contains(config_.driver.raft.id)) theirs.hashes.clear();
+  hash_check_.merge(theirs);
   const uint64_t hash_round = hash_check_.round().index;
   const bool reached = hash_round != 0 && hash_round == state_machine_.applied_index();
   if (reached && !hash_check_.has_own_hash()) hash_check_.record_hash(state_machine_.state_hash());

@@ -455,6 +455,26 @@ TEST_F(NodeClusterTest, DivergedMemberHaltsAndRecoversFromLeader) {
   EXPECT_TRUE(find(2, "b")->summary.has_value());
 }
 
+TEST_F(NodeClusterTest, DivergenceOfTheLastMemberToCompareIsReported) {
+  bootstrap_three();
+  make_leader(1);
+  kill(2);
+  make_leader(3);  // a new term starts a round without member 2
+  ASSERT_TRUE(eventually([&] {
+    const Node::Status status = members_.at(3).node->status();
+    return status.hash_round.index == status.last_index && status.hash_round.hashes.size() == 2;
+  }));
+  diverge_snapshots(*members_.at(2).disk);
+  expected_fatal_ = 2;
+  start(2);
+  ASSERT_TRUE(eventually([&] { return !fatal_reason().empty(); }));
+  EXPECT_TRUE(eventually([&] { return members_.at(3).node->status().mismatches_found == 1; }));
+  kill(2);
+  start(2);
+  EXPECT_TRUE(eventually([&] { return members_.at(2).node->status().mismatches_found == 1; }))
+      << "the member itself must report it after its restart";
+}
+
 TEST_F(NodeClusterTest, ClusterShrinksToSingleNode) {
   bootstrap_three();
   for (const raft::NodeId last : {3, 2}) {

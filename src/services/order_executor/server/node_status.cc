@@ -205,7 +205,8 @@ void Node::publish() {
   for (const auto& [id, mismatch] : replica().mismatches()) {
     now.mismatches.push_back(mismatch);
   }
-  now.mismatches_found = replica().mismatches_found();
+  // A diverged leader halts before the others can compare, so it reports that after its restart.
+  now.mismatches_found = replica().mismatches_found() + (member_->had_diverged() ? 1 : 0);
   now.not_ready_reason = not_ready_reason(now.standing);
   now.not_voting_reason = not_voting_reason(now.standing);
   now.warning = warning();

@@ -240,3 +240,13 @@ tests:
               description: "The log event `row_damaged` names the row and the column."
       - {eval_time: 70m, alertname: DatabaseRowDamaged, exp_alerts: []}
       - {eval_time: 85m, alertname: DatabaseRowDamaged, exp_alerts: *row_damaged}
+  - name: a divergence that is repaired between two scrapes fires its alert
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_executor_states_differing', values: '0x30'}
+      - {series: 'bookstore_executor_state_differences_total', values: '0x5 1x25'}
+    promql_expr_test:
+      - expr: &mismatch_alerts count(ALERTS{alertname="ExecutorStateMismatch"})
+        eval_time: 8m
+        exp_samples: [{labels: '{}', value: 1}]
+      - {expr: *mismatch_alerts, eval_time: 25m, exp_samples: []}

@@ -132,6 +132,7 @@ constexpr api::Route kDeclareWithdrawal{
     .parameters = {{"id", "OrderId"}},
     .body = {.schema = "WithdrawalRequest", .required = false},
     .responses = {{200, "The order's shipments, refunds and withdrawal.", "BuyerFulfilment"},
+                  {400, "The body is not valid JSON."},
                   {401, "The token is missing, invalid or expired."},
                   {409,
                    "The order is not completed, or has no shipped copy that could be returned."},

@@ -347,6 +347,7 @@ constexpr api::Route kCheckOrderPayment{
     .body = {.schema = "PaymentCheckRequest", .required = false},
     .responses = {{200, "The status of the payment. The response must not be stored.",
                    "PaymentCheck"},
+                  {400, "The body is not valid JSON."},
                   {422,
                    "The body is invalid, or has `sandbox_challenge` although the provider is not "
                    "the sandbox."}},

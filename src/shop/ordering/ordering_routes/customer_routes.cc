@@ -362,6 +362,7 @@ constexpr api::Route kRequestOrderLink{
     .starts_on_http_thread = true,
     .body = {"OrderLinkRequest"},
     .responses = {{202, "The request was received.", "EmptyObject"},
+                  {400, "The body is not valid JSON."},
                   {422, "The body is invalid."},
                   {503, "The service is overloaded. Retry after the delay in `Retry-After`."}},
     .problems = {"malformed_json", "unsupported_media_type", "validation_failed"},

@@ -48,7 +48,7 @@ constexpr api::Route kGetOrderTimeline{
                    {"format",
                     R"({"type": "string", "enum": ["json", "shiviz"], "default": "json"})"}},
     .responses = {{.status = 200,
-                   .description = "The events recorded so far.",
+                   .description = "The events recorded so far. Only a ShiViz log has a file name.",
                    .schema = "Timeline",
                    .headers = {"Content-Disposition"},
                    .media = {"application/json", "text/plain"}},

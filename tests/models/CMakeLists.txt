@@ -16,7 +16,7 @@ target_link_libraries(checkout_models PRIVATE checkout_model)
 # Model of the cleanup protocol at the checkers; run by the same suites.
 add_executable(clean_up_models clean_up_main.cc clean_up_model.cc)
 target_include_directories(clean_up_models PRIVATE "${CMAKE_SOURCE_DIR}")
-target_link_libraries(clean_up_models PRIVATE checkout_core)
+target_link_libraries(clean_up_models PRIVATE checkers checkout_core)
 
 # Model of an order that pays with a payment method; run by the same suites.
 add_executable(payment_models

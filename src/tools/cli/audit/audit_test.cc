@@ -31,7 +31,7 @@ constexpr postgres::Statement kHold{
     " VALUES ($1, $2::text, CASE WHEN $2::text = 'voted_no' THEN 'out_of_stock' ELSE '' END, 1, "
     "'{emma}', '{1}',"
     " '')"};
-constexpr postgres::Statement kPayment{
+constexpr postgres::Statement kInsertPayment{
     "INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
     "amount_minor, clock, intent_id)"
     " VALUES ($1::text, $2, 1, 't', 'EUR', 940, '', 'pi_' || $1::text)"};
@@ -83,7 +83,7 @@ class AuditTest : public testing::Test {
     const std::string id = new_order("completed");
     sql(kHold, {id, "committed"});
     sql({"UPDATE inventory.stock SET sold = sold + 1"});
-    sql(kPayment, {id, "committed"});
+    sql(kInsertPayment, {id, "committed"});
     at_provider(id, "authorise", "approved");
     at_provider(id, "capture", "approved");
     return id;
@@ -91,7 +91,7 @@ class AuditTest : public testing::Test {
   std::string failed_order() {
     const std::string id = new_order("failed", "card_declined");
     sql(kHold, {id, "aborted"});
-    sql(kPayment, {id, "aborted"});
+    sql(kInsertPayment, {id, "aborted"});
     at_provider(id, "authorise", "approved");
     sql(kLedgerEntry, {id, "cancel", "closed"});
     return id;

@@ -8,7 +8,7 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "catalogue/files/import_file.h"
-#include "cli/commands.h"
+#include "cli/cli.h"
 #include "cli/recovery/backup_command.h"
 #include "cli/recovery/restore_command.h"
 #include "keys/platform_key.h"
@@ -203,8 +203,11 @@ TEST_F(BackupTest, BackupWithOtherSchemaFilesIsRefusedButItsCatalogueIsExported)
     EXPECT_THAT(restore({.backup = backup_}), HasSubstr("books.csv --backup " + backup_.string()));
   }
   EXPECT_FALSE(fs::exists(state_.path()));
-  ASSERT_EQ(export_file({.file = root_ / "books.csv", .backup = backup_}), 0);
-  EXPECT_THAT(base::read_file(root_ / "books.csv").value(), HasSubstr("bk_0340"));
+  const fs::path file = root_ / "books.csv";
+  const char* const arguments[] = {"bookstore", "export", file.c_str(), "--backup",
+                                   backup_.c_str()};
+  ASSERT_EQ(cli::run(std::size(arguments), arguments), 0);
+  EXPECT_THAT(base::read_file(file).value(), HasSubstr("bk_0340"));
 }
 
 TEST_F(BackupTest, DatabaseWithOtherSchemaFilesIsRefusedUnchanged) {

@@ -106,7 +106,8 @@ absl::StatusOr<http::Response> AdminClient::send(const std::string& method, cons
 absl::StatusOr<AdminResponse> AdminClient::parse(const http::Response& response) const {
   if (response.status == 204) return AdminResponse{response.status, "", json::Object()};
   auto document = json::parse(response.body, {.max_bytes = response.body.size()});
-  if (!document.ok() || !document->is_object())
+  // A route without a result returns 204, so an empty object confirms nothing.
+  if (!document.ok() || !document->is_object() || document->get_object().empty())
     return mark_unavailable(absl::UnavailableError(address_ +
                                                    " returned an unexpected response (HTTP " +
                                                    std::to_string(response.status) + ")"));
@@ -122,6 +123,15 @@ absl::StatusOr<json::Value> body_of(absl::StatusOr<AdminResponse> response) {
   if (code == "no_such_order") return exit_error(kExitNoSuchOrder, message);
   const bool temporary = response->status >= 500 || response->status == 429;
   return exit_error(temporary ? kExitUnavailable : kExitFailure, message);
+}
+
+absl::StatusOr<json::Value> require_list(absl::StatusOr<json::Value> body, const char* pointer) {
+  if (!body.ok()) return body;
+  boost::system::error_code missing;
+  const json::Value* const list = body->find_pointer(pointer, missing);
+  if (list != nullptr && list->is_array()) return body;
+  return exit_error(kExitUnavailable,
+                    std::string("the server returned an unexpected response without ") + pointer);
 }
 
 }  // namespace bookstore::cli

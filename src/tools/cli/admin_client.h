@@ -76,4 +76,9 @@ class AdminClient {
 // kExitNoSuchOrder for an unknown order, kExitUnavailable for 429 and 5xx, or else kExitFailure.
 absl::StatusOr<json::Value> body_of(absl::StatusOr<AdminResponse> response);
 
+// Returns `body` if it is an error or has an array at the JSON pointer. Otherwise returns an error
+// with kExitUnavailable, so that another server's response is not mistaken for an empty list.
+absl::StatusOr<json::Value> require_list(absl::StatusOr<json::Value> body,
+                                         const char* pointer = "/items");
+
 }  // namespace bookstore::cli

@@ -42,6 +42,7 @@ class CliTest : public ::testing::Test {
     serve("GET", order + "/fraud");
     serve("POST", "/admin/v1/customers/{action}");
     serve("GET", "/admin/v1/breakers");
+    serve("GET", "/admin/v1/suggestions/exclusions");
     for (const char* path : {"cluster", "audit-log", "fraud/models", "catalogue/export"})
       serve("GET", std::string("/shop/admin/v1/") + path);
     for (const char* path : {"catalogue/import", "fraud/models/{version}/promote"})
@@ -331,6 +332,23 @@ TEST_F(CliTest, CommandForARemoteShopNeverFallsBackToTheLocalOne) {
   EXPECT_EQ(run({"cluster", "--url", url_.c_str(), "remove", "2"}, false), kExitUsage);
 }
 
+TEST_F(CliTest, ResponseOfAnotherShapeIsUnavailable) {
+  for (const char* body : {R"({"items":1,"orders":[]})", "{}"}) {
+    get_.body = post_.body = body;
+    EXPECT_EQ(run({"orders", "list"}), kExitUnavailable);
+    EXPECT_THAT(err_, HasSubstr("unexpected response"));
+    EXPECT_EQ(run({"suggestions", "excluded"}), kExitUnavailable);
+    EXPECT_EQ(run({"customers", "erase", "ada@example.org"}), kExitUnavailable);
+    EXPECT_EQ(run({"breakers"}), kExitUnavailable);
+  }
+  EXPECT_EQ(run({"breakers", "open", "fraud/checkout", "--reason", "x"}), kExitUnavailable);
+  EXPECT_EQ(run({"orders", "retry", kId}), kExitUnavailable);
+}
+
+TEST_F(CliTest, ImportRejectsAnUnknownPrecision) {
+  EXPECT_EQ(run({"import", token_file_.c_str(), "--check", "--precision", "fp7"}), kExitUsage);
+}
+
 // Walks the parser, so that a new command is checked without a change here.
 class EveryCommandTest : public CliTest {
  protected:
@@ -413,6 +431,24 @@ TEST_F(EveryCommandTest, StoppedShopIsUnavailable) {
     if (!accepts(name, "--state") || work_while_stopped.contains(name)) continue;
     EXPECT_EQ(run_with(name, "--state /nonexistent"), kExitUnavailable) << name;
     EXPECT_THAT(err_, HasSubstr("no platform is running")) << name;
+  }
+}
+
+// Uses only commands that change nothing, because a failure would reach the developer's own shop.
+TEST_F(EveryCommandTest, VariableOfAnotherShopPreventsTheLocalDefault) {
+  const std::map<std::string, std::vector<std::string>> refused = {
+      {"BOOKSTORE_URL", {"tokens list", "audit", "cluster settings"}},
+      {"BOOKSTORE_DATABASE", {"orders list", "cluster status", "cluster settings"}},
+      {"BOOKSTORE_MEMBERS", {"orders list", "audit", "audit-log"}}};
+  for (const auto& [variable, names] : refused) {
+    setenv(variable.c_str(), "127.0.0.1:1", 1);
+    for (const std::string& name : names) {
+      EXPECT_EQ(run_with(name, "--json"), kExitUsage) << name;
+      EXPECT_THAT(err_, HasSubstr(variable)) << name;
+      EXPECT_EQ(run_with(name, "--state /nonexistent"), kExitUnavailable) << name;
+    }
+    EXPECT_EQ(run_with("tokens list", "--database host=/nonexistent"), kExitUnavailable);
+    unsetenv(variable.c_str());
   }
 }
 

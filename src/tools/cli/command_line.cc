@@ -132,7 +132,8 @@ CLI::App* CommandLine::add(CLI::App* parent, const std::string& name, const std:
   return command->callback([this, command, shared, action = std::move(action)] {
     if (!command->get_subcommands().empty()) return;
     if ((shared & kOrUrl) != 0) choose_url_or_direct_access();
-    exit_code_ = action(shop_).report();
+    const absl::Status target = check_target(*command, shared);
+    exit_code_ = (target.ok() ? action(shop_) : Outcome(target)).report();
   });
 }
 
@@ -162,13 +163,55 @@ void CommandLine::read_variables(CLI::App& command) const {
 }
 
 // A deployment sets all variables. Direct access then takes precedence, because it has no size
-// limits and works while the orchestrators are down.
+// limits and works while the orchestrators are down. It checks no token, so it must not be used
+// with --token-file.
 void CommandLine::choose_url_or_direct_access() {
-  if (!has_option("url")) {
+  const std::string option = has_option("url") ? "url" : "token-file";
+  if (!has_option(option)) {
     if (!shop_.database.empty() || !shop_.members.empty()) shop_.url.clear();
   } else if (has_option("database") || has_option("members")) {
-    throw CLI::ExcludesError("--url", has_option("database") ? "--database" : "--members");
+    throw CLI::ExcludesError("--" + option, has_option("database") ? "--database" : "--members");
+  } else if (shop_.url.empty()) {
+    throw CLI::RequiresError("--token-file", "--url");
   }
+}
+
+absl::Status CommandLine::check_local_fallback(const std::string& alternative) const {
+  // `backup --verify` and `keys --key-file` name the files that they use.
+  for (const char* const name : {"state", "database", "verify", "key-file"}) {
+    if (has_option(name)) return absl::OkStatus();
+  }
+  for (const char* const name : {"url", "database", "members"}) {
+    const std::string variable = process::variable_name(name);
+    const char* const value = std::getenv(variable.c_str());
+    if (value == nullptr || *value == '\0') continue;
+    return exit_error(kExitUsage,
+                      absl::StrCat(variable, " is not enough for this command; pass the shop's ",
+                                   alternative, ", or --state for a local platform"));
+  }
+  return absl::OkStatus();
+}
+
+// Refuses options and variables with which the command could act on an unintended shop.
+absl::Status CommandLine::check_target(const CLI::App& command, unsigned shared) const {
+  // An empty value usually comes from an unset shell variable.
+  for (const char* const name : {"--state", "--database", "--members", "--token-file"}) {
+    const CLI::Option* const option = command.get_option_no_throw(name);
+    if (option != nullptr && option->get_group() == kSharedGroup &&
+        std::ranges::count(option->results(), std::string()) > 0)
+      return exit_error(kExitUsage, absl::StrCat(name, " must not be empty"));
+  }
+  if (has_option("state") && has_option("url"))
+    return exit_error(kExitUsage, "--state excludes --url");
+  const bool reads_log_files = command.get_name() == "logs" && !has_option("why");
+  if ((shared & kState) == 0 || reads_log_files) return absl::OkStatus();
+  if ((shared & (kUrl | kOrUrl)) != 0 && !shop_.url.empty()) return absl::OkStatus();
+  // Cluster commands use the database only for the audit log.
+  if ((shared & (kMembers | kPayment)) == kMembers)
+    return shop_.members.empty() ? check_local_fallback("--members") : absl::OkStatus();
+  if (!shop_.database.empty()) return absl::OkStatus();
+  if ((shared & kUrl) != 0) return check_local_fallback("--url");
+  return (shared & kDatabase) != 0 ? check_local_fallback("--database") : absl::OkStatus();
 }
 
 int CommandLine::run(int argc, const char* const* argv) {

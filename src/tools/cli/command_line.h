@@ -54,11 +54,15 @@ class CommandLine {
   int run(int argc, const char* const* argv);
   // Returns true if the running command line itself, not the environment, has the option --`name`.
   bool has_option(const std::string& name) const;
+  // Call it before using the state folder as the shop. Returns a usage error that suggests the
+  // option `alternative` if a variable names a shop and the command line does not select one.
+  absl::Status check_local_fallback(const std::string& alternative) const;
   CLI::App& root() { return root_; }
 
  private:
   void read_variables(CLI::App& command) const;
   void choose_url_or_direct_access();
+  absl::Status check_target(const CLI::App& command, unsigned shared) const;
 
   CLI::App root_{"Runs and administers a bookstore.", "bookstore"};
   std::span<const char* const> arguments_;

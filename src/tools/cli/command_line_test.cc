@@ -75,8 +75,17 @@ TEST(CommandLine, DatabaseVariablePrecedesUrlVariableButNotUrlOption) {
   EXPECT_EQ(parse_options({}).shop.url, "");
   EXPECT_EQ(parse_options({"--url", "https://b"}).shop.url, "https://b");
   EXPECT_EQ(parse_options({"--url", "https://b", "--database", "dbname=b"}).exit_code, kExitUsage);
+  EXPECT_EQ(parse_options({"--token-file", "t"}).shop.url, "https://a");
   unsetenv("BOOKSTORE_URL");
   unsetenv("BOOKSTORE_DATABASE");
+}
+
+TEST(CommandLine, OptionThatWouldBeIgnoredIsRefused) {
+  EXPECT_EQ(parse_options({"--token-file", "t"}).exit_code, kExitUsage);
+  EXPECT_EQ(parse_options({"--token-file", "t", "--database", "dbname=a"}).exit_code, kExitUsage);
+  EXPECT_EQ(parse_options({"--state", "var", "--url", "https://a"}).exit_code, kExitUsage);
+  for (const char* name : {"--state", "--database", "--url"})
+    EXPECT_EQ(parse_options({name, ""}).exit_code, kExitUsage) << name;
 }
 
 }  // namespace

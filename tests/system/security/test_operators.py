@@ -138,7 +138,7 @@ def test_bookstorectl_verifies_the_certificate_and_the_host_name(tmp_path):
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             received.append(self.headers["Authorization"])
-            self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
+            self.wfile.write(b'HTTP/1.1 200 OK\r\nContent-Length: 14\r\n\r\n{"id":"ord_0"}')
 
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate, key)

@@ -37,8 +37,8 @@ bool is_final(AdminClient& client, PendingOrder& order, const base::Clock& clock
   if (order.cleaned_up_ms != 0) return now_ms - order.cleaned_up_ms >= kFlushDelayMs;
   const auto text = read_timeline(client, order.order_id, "");
   if (!text.ok()) return false;
-  const auto timeline = json::parse(*text, {.max_bytes = text->size()});
-  if (timeline.ok() && timeline->at("cleaned_up").as_bool()) order.cleaned_up_ms = now_ms;
+  auto timeline = json::parse(*text, {.max_bytes = text->size()});
+  if (timeline.ok() && timeline->is_object() && timeline->get_object()["cleaned_up"] == true) order.cleaned_up_ms = now_ms;
   return false;
 }
 

@@ -10,6 +10,7 @@
 #include "base/status.h"
 #include "cli/commands.h"
 #include "cli/demo/shop_client.h"
+#include "cli/orders/order_text.h"
 #include "http/message.h"
 #include "json/json.h"
 #include "terminal/console.h"
@@ -27,12 +28,12 @@ struct Orchestrators {
 };
 
 bool is_true(const json::Value& breaker, const char* name) {
-  const json::Value* const value = breaker.as_object().if_contains(name);
+  const json::Value* const value = breaker.is_object() ? breaker.get_object().if_contains(name) : nullptr;
   return value != nullptr && *value == true;
 }
 
 std::string count_at(const json::Value& breaker, const char* name) {
-  const json::Value* const value = breaker.as_object().if_contains(name);
+  const json::Value* const value = breaker.is_object() ? breaker.get_object().if_contains(name) : nullptr;
   return value == nullptr ? "" : json::write(*value);
 }
 
@@ -46,7 +47,7 @@ terminal::Cell state_cell(const std::string& state) {
 
 std::string last_trip(const json::Value& breaker) {
   std::string trip;
-  for (const json::Value& change : breaker.at("changes").as_array()) {
+  for (const json::Value& change : field_list(breaker, "/changes")) {
     if (text_at(change, "/state") != "open") continue;
     // Escapes the peer's error text, which could contain terminal control sequences.
     const std::string error = absl::Utf8SafeCEscape(text_at(change, "/last_error"));
@@ -131,7 +132,7 @@ absl::StatusOr<Orchestrators> open_orchestrators(const Shop& shop) {
 
 // Returns the override mode of `breaker`, or "automatic". `policy` is the body of /admin/v1/policy.
 std::string override_mode(const std::string& breaker, const json::Value& policy) {
-  for (const json::Value& forced : policy.at("forced").as_array()) {
+  for (const json::Value& forced : field_list(policy, "/forced")) {
     if (breaker_name(forced) == breaker) return text_at(forced, "/mode");
   }
   return "automatic";
@@ -181,7 +182,7 @@ void print_breakers(const json::Array& breakers) {
 
 // Prints the breaker named `only`, or all breakers if it is empty.
 Outcome show_breakers(const Shop& shop, AdminClient& client, const std::string& only) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, body_of(client.get("/breakers")));
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, require_list(body_of(client.get("/breakers"))));
   json::Array breakers;
   for (const json::Value& breaker : page.at("items").as_array()) {
     if (only.empty() || breaker_name(breaker) == only) breakers.push_back(breaker);

@@ -54,7 +54,7 @@ std::vector<terminal::Cell> label_row(const json::Value& label) {
 
 Outcome list_fraud_labels(const FraudAdminArguments& arguments, Shop& shop) {
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page,
-                             shop.get("/fraud/labels" + fraud_page_query(arguments)));
+                             require_list(shop.get("/fraud/labels" + fraud_page_query(arguments))));
   if (shop.as_json) return print_json(page);
   std::printf("labelled orders: %s fraud, %s genuine\n", field_text(page, "/fraud").c_str(),
               field_text(page, "/genuine").c_str());
@@ -125,7 +125,7 @@ std::vector<terminal::Cell> list_entry_row(const json::Value& entry) {
 
 Outcome list_fraud_entries(const FraudAdminArguments& arguments, Shop& shop) {
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page,
-                             shop.get("/fraud/lists" + fraud_page_query(arguments)));
+                             require_list(shop.get("/fraud/lists" + fraud_page_query(arguments))));
   if (shop.as_json) return print_json(page);
   if (field_list(page, "/items").empty()) std::puts("no list entries");
   print_fraud_page(page, "lists",

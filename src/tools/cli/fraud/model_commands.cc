@@ -121,7 +121,7 @@ std::string training_text(const json::Value& model) {
 }
 
 Outcome fraud_models_list(Shop& shop) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, shop.get("/fraud/models"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, require_list(shop.get("/fraud/models")));
   std::vector<std::vector<terminal::Cell>> rows;
   for (const json::Value& model : field_list(page, "/items")) {
     rows.push_back({{field_text(model, "/version")},
@@ -161,7 +161,7 @@ Outcome fraud_models_import(Shop& shop, const FraudModelArguments& arguments) {
 
 absl::StatusOr<json::Value> promote_if_better(Shop& shop, std::string version) {
   if (version.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, shop.get("/fraud/models"));
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, require_list(shop.get("/fraud/models")));
     version = version_in_state(page, "shadow");
   }
   if (version.empty()) return absl::NotFoundError(kNoShadowModel);
@@ -246,7 +246,10 @@ void add_fraud_models(CommandLine& line, CLI::App* fraud, FraudModelArguments& a
 void add_fraud_promote(CommandLine& line, CLI::App* fraud, FraudModelArguments& arguments) {
   CLI::App& command =
       *line.add(fraud, "promote", "Let a model determine verdicts", kUsesApi | kDatabase,
-                [&](Shop& shop) { return fraud_promote(shop, arguments); });
+                [&](Shop& shop) {
+if (arguments.force && (line.has_option("url") || line.has_option("token-file")))
+throw CLI::ExcludesError("--force", "--url and --token-file");
+return fraud_promote(shop, arguments); });
   command.add_option("version", arguments.version, "model to promote (default: the shadow model)")
       ->type_name("VERSION");
   command.add_flag("--force", arguments.force,

@@ -249,9 +249,11 @@ void add_keys(CommandLine& line) {
   const auto add = [&](const char* name, const char* summary, unsigned shared,
                        int (*run)(const KeysOptions&)) {
     CLI::App* const command =
-        line.add(keys, name, summary, shared, [&options, run](Shop& shop) -> Outcome {
+        line.add(keys, name, summary, shared, [&line, &options, run](Shop& shop) -> Outcome {
           options.shop = &shop;
           BOOKSTORE_RETURN_IF_ERROR(check_key_source(options));
+          if (!keys::platform_key_is_in_environment())
+            BOOKSTORE_RETURN_IF_ERROR(line.check_local_fallback("--key-file"));
           return run(options);
         });
     command

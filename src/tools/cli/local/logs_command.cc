@@ -116,6 +116,7 @@ void add_logs(CommandLine& line) {
   CLI::App* const command = line.add("logs", kUsesApi, [&](Shop& shop) {
     if (line.has_option("why")) return explain_order(shop, options.order_id);
     if (line.has_option("url")) throw CLI::RequiresError("--url", "--why");
+    if (line.has_option("token-file")) throw CLI::RequiresError("--token-file", "--why");
     shop.url.clear();  // BOOKSTORE_URL does not apply to log files.
     return logs(shop, options);
   });

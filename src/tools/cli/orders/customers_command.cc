@@ -32,12 +32,14 @@ void print_exported_orders(const json::Array& exported) {
   terminal::Console console(stdout);
   for (const json::Value& order : exported) {
     // order_rows() reads the customer's details from the "operator" object.
-    json::Object shown = order.as_object();
+    json::Object shown = order.is_object() ? order.get_object() : json::Object();
     shown["operator"] = order;
     auto rows = order_rows(shown);
     const std::string source = text_at(order, "/fraud_record/label/source");
     if (!source.empty()) {
-      const bool is_fraud = order.at_pointer("/fraud_record/label/fraud") == true;
+      boost::system::error_code missing;
+const json::Value* const fraud = order.find_pointer("/fraud_record/label/fraud", missing);
+const bool is_fraud = fraud != nullptr && *fraud == true;
       rows.push_back({{"fraud label", terminal::Colour::kDim},
                       {(is_fraud ? "fraud (" : "genuine (") + source + ")"}});
     }
@@ -52,27 +54,27 @@ void print_exported_orders(const json::Array& exported) {
 }
 
 int64_t count_of_orders(const json::Value& orders) {
-  return orders.at("count").as_int64();
+  return field_number(orders, "/count");
 }
 
 // Returns the count and, one per line, the ids.
 std::string list_of_orders(const json::Value& orders) {
   const int64_t count = count_of_orders(orders);
-  const json::Array& ids = orders.at("ids").as_array();
+  const std::vector<std::string> ids = field_texts(orders, "/ids");
   std::string text = absl::StrCat(count, count == 1 ? " order:" : " orders:");
-  for (const json::Value& id : ids) text += "\n  " + std::string(id.as_string());
+  for (const std::string& id : ids) text += "\n  " + id;
   const int64_t omitted = count - static_cast<int64_t>(ids.size());
   return omitted > 0 ? absl::StrCat(text, "\n  and ", omitted, " more") : text;
 }
 
-void print_erasure(Shop& shop, const json::Value& erasure) {
+void print_erasure(Shop& shop, const json::Value& erasure, bool dry_run) {
   if (shop.as_json) {
     print_json(erasure);
   } else if (count_of_orders(erasure.at("orders")) == 0) {
     std::printf("%s; nothing to erase\n", kNoOrdersOfEmail);
   } else {
     std::printf("%s the personal data of %s\n",
-                erasure.at("dry_run").as_bool() ? "would erase" : "erased",
+                dry_run ? "would erase" : "erased",
                 list_of_orders(erasure.at("orders")).c_str());
     if (count_of_orders(erasure.at("related_orders")) == 0) return;
     std::printf("not included, because the same browser used another e-mail address for %s\n",
@@ -93,7 +95,7 @@ Outcome customers_export(Shop& shop, const std::string& email) {
   json::Object request{{"email", read_email_argument(email)}};
   json::Array exported;
   for (;;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value reply, shop.post("/customers/export", request));
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value reply, require_list(shop.post("/customers/export", request)));
     for (const json::Value& order : field_list(reply, "/items")) exported.push_back(order);
     const std::string next = text_at(reply, "/next_cursor");
     if (next.empty()) break;
@@ -114,8 +116,8 @@ Outcome customers_erase(Shop& shop, const CustomerArguments& erase) {
   for (bool dry_run = erase.dry_run || !erase.yes;; dry_run = false) {
     BOOKSTORE_ASSIGN_OR_RETURN(
         const json::Value reply,
-        shop.post("/customers/erase", {{"email", address}, {"dry_run", dry_run}}));
-    print_erasure(shop, reply);
+        require_list(require_list(shop.post("/customers/erase", {{"email", address}, {"dry_run", dry_run}}), "/orders/ids"), "/related_orders/ids"));
+    print_erasure(shop, reply, dry_run);
     if (!dry_run || erase.dry_run || count_of_orders(reply.at("orders")) == 0) return kExitSuccess;
     if (!erasure_is_confirmed(shop))
       return exit_error(kExitFailure,

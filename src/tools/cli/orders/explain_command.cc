@@ -30,6 +30,7 @@ absl::StatusOr<std::vector<ClockEvent>> read_events(AdminClient& admin,
   if (!response->ok())
     return absl::UnavailableError("the orchestrator returned HTTP " +
                                   std::to_string(response->status));
+  BOOKSTORE_RETURN_IF_ERROR(require_list(response->body, "/events").status());
   std::vector<ClockEvent> events;
   for (const json::Value& event : response->body.at("events").as_array())
     events.push_back({text_at(event, "/host"), text_at(event, "/event"), {}});

@@ -66,7 +66,7 @@ absl::StatusOr<json::Value> read_page(Shop& shop, const std::string& state, int 
   std::string path = "/orders?limit=" + std::to_string(limit);
   if (state != "all") path += "&state=" + http::percent_encode(state);
   if (!cursor.empty()) path += "&cursor=" + http::percent_encode(cursor);
-  return shop.get(path);
+  return require_list(shop.get(path));
 }
 
 struct Page {
@@ -127,8 +127,8 @@ Outcome orders_find(Shop& shop, const std::string& query, int limit) {
   do {  // Each request searches a bounded number of orders.
     BOOKSTORE_ASSIGN_OR_RETURN(
         const json::Value reply,
-        shop.get("/orders?limit=" + std::to_string(limit - std::ssize(found)) + "&q=" +
-                 http::percent_encode(query) + (cursor.empty() ? "" : "&cursor=" + cursor)));
+        require_list(shop.get("/orders?limit=" + std::to_string(limit - std::ssize(found)) + "&q=" +
+                 http::percent_encode(query) + (cursor.empty() ? "" : "&cursor=" + cursor))));
     for (const json::Value& item : field_list(reply, "/items")) found.push_back(item);
     cursor = text_at(reply, "/next_cursor");
   } while (!cursor.empty() && std::ssize(found) < limit);

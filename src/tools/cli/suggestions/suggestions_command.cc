@@ -102,7 +102,7 @@ Outcome set_excluded(Shop& shop, const std::string& book_id, bool excluded) {
 
 Outcome print_exclusions(Shop& shop) {
   // The default page is as large as the list can be.
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, shop.get(kExclusionsPath));
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, require_list(shop.get(kExclusionsPath)));
   std::vector<std::vector<terminal::Cell>> rows;
   for (const json::Value& item : page.at("items").as_array()) {
     const std::string title = text_at(item, "/title");

@@ -38,7 +38,8 @@ bool is_final(AdminClient& client, PendingOrder& order, const base::Clock& clock
   const auto text = read_timeline(client, order.order_id, "");
   if (!text.ok()) return false;
   auto timeline = json::parse(*text, {.max_bytes = text->size()});
-  if (timeline.ok() && timeline->is_object() && timeline->get_object()["cleaned_up"] == true) order.cleaned_up_ms = now_ms;
+  if (timeline.ok() && timeline->is_object() && timeline->get_object()["cleaned_up"] == true)
+    order.cleaned_up_ms = now_ms;
   return false;
 }
 

@@ -312,7 +312,8 @@ void add_import(CommandLine& line) {
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
   command->add_flag("--own-model", options.own_model, "allow a model other than the pinned one");
-  command->add_option("--precision", options.precision, "fp32 or int8 (default: the platform's)")->check(CLI::IsMember({"fp32", "int8"}).description(""));
+  command->add_option("--precision", options.precision, "fp32 or int8 (default: the platform's)")
+      ->check(CLI::IsMember({"fp32", "int8"}).description(""));
   command->footer(import_help());
 }
 

@@ -28,12 +28,14 @@ struct Orchestrators {
 };
 
 bool is_true(const json::Value& breaker, const char* name) {
-  const json::Value* const value = breaker.is_object() ? breaker.get_object().if_contains(name) : nullptr;
+  const json::Value* const value =
+      breaker.is_object() ? breaker.get_object().if_contains(name) : nullptr;
   return value != nullptr && *value == true;
 }
 
 std::string count_at(const json::Value& breaker, const char* name) {
-  const json::Value* const value = breaker.is_object() ? breaker.get_object().if_contains(name) : nullptr;
+  const json::Value* const value =
+      breaker.is_object() ? breaker.get_object().if_contains(name) : nullptr;
   return value == nullptr ? "" : json::write(*value);
 }
 
@@ -182,7 +184,8 @@ void print_breakers(const json::Array& breakers) {
 
 // Prints the breaker named `only`, or all breakers if it is empty.
 Outcome show_breakers(const Shop& shop, AdminClient& client, const std::string& only) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page, require_list(body_of(client.get("/breakers"))));
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value page,
+                             require_list(body_of(client.get("/breakers"))));
   json::Array breakers;
   for (const json::Value& breaker : page.at("items").as_array()) {
     if (only.empty() || breaker_name(breaker) == only) breakers.push_back(breaker);

@@ -362,10 +362,10 @@ std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, bas
 
 void add_demo(CommandLine& line) {
   auto& options = line.make<DemoOptions>();
-  CLI::App* const command =
-      line.add("demo", kUsesApi | kDatabase, [&](Shop& shop) -> Outcome {
-if (shop.url.empty()) BOOKSTORE_RETURN_IF_ERROR(line.check_local_fallback("--url"));
-return run_demo(shop, options); });
+  CLI::App* const command = line.add("demo", kUsesApi | kDatabase, [&](Shop& shop) -> Outcome {
+    if (shop.url.empty()) BOOKSTORE_RETURN_IF_ERROR(line.check_local_fallback("--url"));
+    return run_demo(shop, options);
+  });
   command->add_flag("--check-causality", options.check_causality,
                     "also verify the vector clocks in each order's timeline");
   command->add_flag("--smoke", options.smoke, "only buy one book; needs no database or token")

@@ -244,12 +244,12 @@ void add_fraud_models(CommandLine& line, CLI::App* fraud, FraudModelArguments& a
 }
 
 void add_fraud_promote(CommandLine& line, CLI::App* fraud, FraudModelArguments& arguments) {
-  CLI::App& command =
-      *line.add(fraud, "promote", "Let a model determine verdicts", kUsesApi | kDatabase,
-                [&](Shop& shop) {
-if (arguments.force && (line.has_option("url") || line.has_option("token-file")))
-throw CLI::ExcludesError("--force", "--url and --token-file");
-return fraud_promote(shop, arguments); });
+  CLI::App& command = *line.add(
+      fraud, "promote", "Let a model determine verdicts", kUsesApi | kDatabase, [&](Shop& shop) {
+        if (arguments.force && (line.has_option("url") || line.has_option("token-file")))
+          throw CLI::ExcludesError("--force", "--url and --token-file");
+        return fraud_promote(shop, arguments);
+      });
   command.add_option("version", arguments.version, "model to promote (default: the shadow model)")
       ->type_name("VERSION");
   command.add_flag("--force", arguments.force,

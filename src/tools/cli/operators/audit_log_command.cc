@@ -23,9 +23,9 @@ absl::StatusOr<json::Value> read_audit_page(Shop& shop, const operators::AuditFi
   if (filter.since_ms ||
       !(filter.actor + filter.action_prefix + filter.target + filter.result).empty())
     return exit_error(kExitUsage, "the filters need --state or --database instead of --url");
-  return require_list(shop.get(
-      absl::StrCat("/audit-log?limit=", filter.limit,
-                   filter.before_id ? absl::StrCat("&cursor=", *filter.before_id) : "")));
+  return require_list(
+      shop.get(absl::StrCat("/audit-log?limit=", filter.limit,
+                            filter.before_id ? absl::StrCat("&cursor=", *filter.before_id) : "")));
 }
 
 Outcome print_audit_log(Shop& shop, const operators::AuditFilter& filter) {

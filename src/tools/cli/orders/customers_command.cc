@@ -38,8 +38,8 @@ void print_exported_orders(const json::Array& exported) {
     const std::string source = text_at(order, "/fraud_record/label/source");
     if (!source.empty()) {
       boost::system::error_code missing;
-const json::Value* const fraud = order.find_pointer("/fraud_record/label/fraud", missing);
-const bool is_fraud = fraud != nullptr && *fraud == true;
+      const json::Value* const fraud = order.find_pointer("/fraud_record/label/fraud", missing);
+      const bool is_fraud = fraud != nullptr && *fraud == true;
       rows.push_back({{"fraud label", terminal::Colour::kDim},
                       {(is_fraud ? "fraud (" : "genuine (") + source + ")"}});
     }
@@ -73,8 +73,7 @@ void print_erasure(Shop& shop, const json::Value& erasure, bool dry_run) {
   } else if (count_of_orders(erasure.at("orders")) == 0) {
     std::printf("%s; nothing to erase\n", kNoOrdersOfEmail);
   } else {
-    std::printf("%s the personal data of %s\n",
-                dry_run ? "would erase" : "erased",
+    std::printf("%s the personal data of %s\n", dry_run ? "would erase" : "erased",
                 list_of_orders(erasure.at("orders")).c_str());
     if (count_of_orders(erasure.at("related_orders")) == 0) return;
     std::printf("not included, because the same browser used another e-mail address for %s\n",
@@ -95,7 +94,8 @@ Outcome customers_export(Shop& shop, const std::string& email) {
   json::Object request{{"email", read_email_argument(email)}};
   json::Array exported;
   for (;;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value reply, require_list(shop.post("/customers/export", request)));
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value reply,
+                               require_list(shop.post("/customers/export", request)));
     for (const json::Value& order : field_list(reply, "/items")) exported.push_back(order);
     const std::string next = text_at(reply, "/next_cursor");
     if (next.empty()) break;
@@ -116,7 +116,10 @@ Outcome customers_erase(Shop& shop, const CustomerArguments& erase) {
   for (bool dry_run = erase.dry_run || !erase.yes;; dry_run = false) {
     BOOKSTORE_ASSIGN_OR_RETURN(
         const json::Value reply,
-        require_list(require_list(shop.post("/customers/erase", {{"email", address}, {"dry_run", dry_run}}), "/orders/ids"), "/related_orders/ids"));
+        require_list(
+            require_list(shop.post("/customers/erase", {{"email", address}, {"dry_run", dry_run}}),
+                         "/orders/ids"),
+            "/related_orders/ids"));
     print_erasure(shop, reply, dry_run);
     if (!dry_run || erase.dry_run || count_of_orders(reply.at("orders")) == 0) return kExitSuccess;
     if (!erasure_is_confirmed(shop))

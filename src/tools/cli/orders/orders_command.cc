@@ -127,8 +127,9 @@ Outcome orders_find(Shop& shop, const std::string& query, int limit) {
   do {  // Each request searches a bounded number of orders.
     BOOKSTORE_ASSIGN_OR_RETURN(
         const json::Value reply,
-        require_list(shop.get("/orders?limit=" + std::to_string(limit - std::ssize(found)) + "&q=" +
-                 http::percent_encode(query) + (cursor.empty() ? "" : "&cursor=" + cursor))));
+        require_list(shop.get("/orders?limit=" + std::to_string(limit - std::ssize(found)) +
+                              "&q=" + http::percent_encode(query) +
+                              (cursor.empty() ? "" : "&cursor=" + cursor))));
     for (const json::Value& item : field_list(reply, "/items")) found.push_back(item);
     cursor = text_at(reply, "/next_cursor");
   } while (!cursor.empty() && std::ssize(found) < limit);

@@ -57,7 +57,7 @@ def test_commands_give_the_same_results_through_the_proxy_as_locally(shop, proxy
               "--ca-file", proxy.certificate]
     file = tmp_path / "books.csv"
     file.write_text("id,title,price,currency\nbk_0001,Renamed,5.00,EUR\nremote_1,A New Book,6.00,EUR\n")
-    for command in (["export"], ["import", file, "--check"], ["fraud", "models"]):
+    for command in (["export"], ["import", file, "--check", "--json"], ["fraud", "models"]):
         assert bookstore(*command, *remote) == shop.run(*command)
     assert "leader" in bookstore("cluster", "status", *remote)
     assert "completed" in bookstore("demo", "--smoke", *remote)

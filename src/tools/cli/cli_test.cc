@@ -371,9 +371,10 @@ class EveryCommandTest : public CliTest {
   // Runs the command with a valid value for each required argument, and with `options`.
   int run_with(const std::string& name, const std::string& options) {
     const std::map<std::string, std::string> samples = {
-        {"address", "127.0.0.1:1"}, {"breaker", "fraud/checkout"}, {"file", token_file_},
-        {"label", "fraud"},         {"subject", "card"},           {"--scopes", "read"},
-        {"--source", "refund"}};
+        {"address", "127.0.0.1:1"}, {"breaker", "fraud/checkout"},
+        {"file", token_file_},      {"label", "fraud"},
+        {"subject", "card"},        {"--scopes", "read"},
+        {"--source", "refund"},     {"--model", "/"}};
     std::string text = name;
     for (const CLI::Option* const option : commands_.at(name)->get_options()) {
       const std::string key = option->get_name();
@@ -416,10 +417,10 @@ TEST_F(EveryCommandTest, SharedOptionsAndDurationsAreUniform) {
           << shared;
     for (const char* duration : {"--wait", "--delay", "--label-delay", "--since"}) {
       if (!accepts(name, duration) || command->get_option(duration)->get_expected() == 0) continue;
-      const std::string option =
-          std::string(accepts(name, "--state") ? "--state /nonexistent " : "") + duration;
-      EXPECT_EQ(run_with(name, option + " 5x"), kExitUsage) << duration;
-      EXPECT_NE(run_with(name, option + " 5m"), kExitUsage) << err_;
+      // The parser validates the values before it handles --help, which keeps the command from
+      // running.
+      EXPECT_EQ(run_with(name, std::string(duration) + " 5x --help"), kExitUsage) << duration;
+      EXPECT_EQ(run_with(name, std::string(duration) + " 5m --help"), kExitSuccess) << err_;
     }
   }
 }

@@ -341,13 +341,14 @@ TEST_F(PersonalData, RulesAndErasureDoNotScanOtherOrders) {
   place_due_orders();
   sql("ANALYZE orders.orders");
   run_all();  // Caches the plans while the tables are small.
-  sql("INSERT INTO orders.orders SELECT (jsonb_populate_record(o, jsonb_build_object("
+  // In the select list, PostgreSQL would call the function once for each column.
+  sql("INSERT INTO orders.orders SELECT c.* FROM orders.orders o, generate_series(1, 5000) i, "
+      "jsonb_populate_record(o, jsonb_build_object("
       "'order_id', 'ord_' || lpad(i::text, 26, '0'), 'customer_email', i || '@example.org', "
       "'customer_id', 'cus_' || lpad(i::text, 26, '0'), 'updated_at', now(), 'anonymised_at', "
       "NULL, "
       "'key_deleted', false, 'history_deleted', false, "
-      "'state', CASE WHEN i % 2 = 0 THEN 'rejected' ELSE 'completed' END))).* "
-      "FROM orders.orders o, generate_series(1, 5000) i "
+      "'state', CASE WHEN i % 2 = 0 THEN 'rejected' ELSE 'completed' END)) c "
       "WHERE o.order_id = (SELECT min(order_id) FROM orders.orders)");
   place_due_orders();
   const int64_t before = postgres::rows_read(pool);

@@ -158,8 +158,9 @@ TEST_F(Purchases, CountingAndForgettingDoNotScanOldOrders) {
                   " FROM generate_series(1, 2000) i), "
                   "names AS (INSERT INTO suggestions.buyer_name SELECT id, id FROM old), "
                   "purchases AS (INSERT INTO suggestions.purchase SELECT 'b', id, '', id FROM old) "
-                  "INSERT INTO orders.orders SELECT (jsonb_populate_record(o, jsonb_build_object("
-                  "'order_id', id, 'completed_transaction', 1))).* FROM orders.orders o, old"},
+                  "INSERT INTO orders.orders SELECT c.* FROM orders.orders o, old, "
+                  "jsonb_populate_record(o, jsonb_build_object("
+                  "'order_id', id, 'completed_transaction', 1)) c"},
                  {}, deadline());
   ASSERT_TRUE(added.ok()) << added.status();
   const int64_t before = postgres::rows_read(pool);

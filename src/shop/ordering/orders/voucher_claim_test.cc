@@ -151,10 +151,10 @@ TEST_F(VoucherClaim, CountReadsOnlyTheUsesOfItsVoucher) {
   postgres::Pool pool({database().conninfo(), 1}, clock_);
   store_.emplace(pool);
   write(outcome(claim(voucher_claim()), State::kRejected, "card_declined"));
-  sql("INSERT INTO orders.orders SELECT (jsonb_populate_record(o, jsonb_build_object("
+  sql("INSERT INTO orders.orders SELECT c.* FROM orders.orders o, generate_series(1, 600) i, "
+      "jsonb_populate_record(o, jsonb_build_object("
       "'order_id', 'ord_' || lpad(i::text, 26, '0')) || CASE WHEN i % 2 = 0 THEN '{}' "
-      "ELSE jsonb_build_object('state', 'accepted', 'voucher_code', 'ANOTHER') END)).* "
-      "FROM orders.orders o, generate_series(1, 600) i");
+      "ELSE jsonb_build_object('state', 'accepted', 'voucher_code', 'ANOTHER') END) c");
   const int64_t before = postgres::rows_read(pool);
   claim(voucher_claim());
   EXPECT_LT(postgres::rows_read(pool) - before, 100);

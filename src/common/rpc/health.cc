@@ -28,12 +28,16 @@ bool is_serving(const grpc::ByteBuffer& reply) {
 void start_health_check(const std::shared_ptr<grpc::Channel>& channel, base::DurationMs timeout_ms,
                         std::function<void(const grpc::Status&, bool serving)> done) {
   struct Exchange {
+    // Outlives the context, which would otherwise drop the channel's last reference inside
+    // libgrpc++, where ThreadSanitizer cannot see the synchronisation.
+    std::shared_ptr<grpc::Channel> channel;
     grpc::ClientContext context;
     const grpc::Slice empty{""};
     const grpc::ByteBuffer request{&empty, 1};
     grpc::ByteBuffer reply;
   };
   const auto exchange = std::make_shared<Exchange>();
+  exchange->channel = channel;
   exchange->context.set_deadline(std::chrono::system_clock::now() +
                                  std::chrono::milliseconds(timeout_ms));
   std::function<void(grpc::Status)> ended = [exchange,

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/file.h"
+#include "eventually.h"
 #include "platform/os/ports.h"
 #include "running_platform.h"
 
@@ -71,6 +72,10 @@ class Responses : public RunningPlatform {
         R"({"amount":{"currency":"EUR","minor":100},"minimum":{"currency":"EUR","minor":900},)"
         R"("expires_at":"2099-01-01T00:00:00Z","uses_max":5,"excluded_books":[{"id":")" +
             std::string(kPlenty.id) + R"("}]})");
+    // A worker creates the messages after the order has changed.
+    EXPECT_TRUE(eventually([&] {
+      return !json::parse(admin("GET", "/messages").body).value().at("items").as_array().empty();
+    }));
     return {{"orders", id},
             {"books", kPlenty.id},
             {"vouchers", number_of(voucher, "/id")},

@@ -459,10 +459,12 @@ TEST_F(NodeClusterTest, DivergenceOfTheLastMemberToCompareIsReported) {
   bootstrap_three();
   make_leader(1);
   kill(2);
-  make_leader(3);  // a new term starts a round without member 2
+  ASSERT_EQ(submit(leader(), "a")->outcome, Node::Outcome::kAccepted);
+  ASSERT_TRUE(eventually([&] { return members_.at(3).node->status().retired_ids == 1; }));
+  make_leader(3);  // a new term starts a round at the final index, without member 2
   ASSERT_TRUE(eventually([&] {
     const Node::Status status = members_.at(3).node->status();
-    return status.hash_round.index == status.last_index && status.hash_round.hashes.size() == 2;
+    return status.hash_round.term == status.term && status.hash_round.hashes.size() == 2;
   }));
   diverge_snapshots(*members_.at(2).disk);
   expected_fatal_ = 2;

@@ -3,8 +3,12 @@
 
 # Rebuilds the pages if an input has changed, which takes a few seconds. build/web/routes.json maps
 # URL paths to the built files.
-build_web() {
+build_web() (
   local pages=$ROOT/build/web work=$ROOT/build/web-work
+  # Two shops of one checkout may start at the same time.
+  mkdir -p -- "$work"
+  exec 9<"$work"
+  flock --timeout 600 9 || die "another process is still building the web pages in $work"
   needs_rebuild "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/common/validation/*.inc \
     "$ROOT/src/common/money/money.cc" || return 0
   log "building the web pages"
@@ -17,7 +21,7 @@ build_web() {
   quietly "$ROOT/build/web.log" "writing the pages" /usr/bin/python3 "$ROOT/web/publish.py" "$pages.part"
   rm -rf -- "$pages"
   mv -- "$pages.part" "$pages"
-}
+)
 
 # needs_rebuild FILE PATH...: succeeds if FILE is missing or anything under the paths is newer.
 needs_rebuild() {

@@ -35,6 +35,11 @@ class InMemoryNetwork {
     const std::lock_guard lock(mutex_);
     return address_updates_[id];
   }
+  // Drops the next `count` messages that carry the state hash of their sender `id`.
+  void lose_hashes(raft::NodeId id, int count) {
+    const std::lock_guard lock(mutex_);
+    hashes_to_lose_[id] = count;
+  }
   bool deliver(raft::NodeId from, const RaftDriver::PeerMessage& peer_message,
                const PeerMetadata& metadata) {
     const std::lock_guard lock(mutex_);
@@ -42,6 +47,10 @@ class InMemoryNetwork {
     if (to == nodes_.end() || !nodes_.contains(from)) return false;
     if (const auto* message = std::get_if<raft::Message>(&peer_message.content)) {
       if (message->to == lagging && message->type == raft::MessageType::kAppend) return true;
+    }
+    if (metadata.hash_round.hashes.contains(from) && hashes_to_lose_[from] > 0) {
+      --hashes_to_lose_[from];
+      return true;
     }
     to->second->deliver(from, {*decode_peer_message(encode_peer_message(peer_message.content))},
                         metadata);
@@ -53,7 +62,7 @@ class InMemoryNetwork {
  private:
   std::mutex mutex_;
   std::map<raft::NodeId, Node*> nodes_;
-  std::map<raft::NodeId, int> address_updates_;
+  std::map<raft::NodeId, int> address_updates_, hashes_to_lose_;
 };
 
 class InMemoryTransport final : public Transport {
@@ -468,6 +477,7 @@ TEST_F(NodeClusterTest, DivergenceOfTheLastMemberToCompareIsReported) {
   }));
   diverge_snapshots(*members_.at(2).disk);
   expected_fatal_ = 2;
+  network_.lose_hashes(2, 10);
   start(2);
   ASSERT_TRUE(eventually([&] { return !fatal_reason().empty(); }));
   EXPECT_TRUE(eventually([&] { return members_.at(3).node->status().mismatches_found == 1; }));

@@ -210,6 +210,7 @@ constexpr api::Route kExportBooks{
     .responses = {{.status = 200,
                    .description =
                        "Every field of every book, with its cover URL and the copies for sale.",
+                   .headers = {"Content-Disposition"},
                    .media = {"text/csv"}},
                   {409, "The export is larger than 32 MiB."}},
     .problems = {"action_refused"},

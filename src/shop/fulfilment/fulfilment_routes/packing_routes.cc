@@ -202,6 +202,7 @@ constexpr api::Route kExportSales{
                     .required = true}},
     .responses = {{.status = 200,
                    .description = "All sales and refunds of the period.",
+                   .headers = {"Content-Disposition"},
                    .media = {"text/csv"}},
                   {409, "The period has more than 100,000 rows."}},
     .problems = {"action_refused"},

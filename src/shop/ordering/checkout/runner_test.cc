@@ -289,7 +289,8 @@ TEST_F(RunnerTest, RetryFindsOrderAfterLostSubmitResponse) {
 // The result of the Submit is unknown and the executor does not have the order. Lease recovery
 // resubmits it without a client retry.
 TEST_F(RunnerTest, LeaseRecoveryResubmitsAfterUnknownSubmitResult) {
-  start_platform(kShortRequestMs);
+  // The request must reach its Submit within half of its timeout, or it responds before that.
+  start_platform(4 * kShortRequestMs);
   const auto good = [this] {
     decltype(FakeServices::Handlers::submit) submit;
     set([&](FakeServices::Handlers& handlers) { submit = handlers.submit; });

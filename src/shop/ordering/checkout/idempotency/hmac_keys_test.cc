@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/bytes.h"
+#include "base/concurrency/mailbox.h"
 #include "crypto/hash.h"
 #include "gmock/gmock.h"
 #include "tests/fakes/checkout/runner_fixture.h"
@@ -131,22 +132,32 @@ TEST_F(RunnerTest, ConcurrentCorrectionsCreateOneOrder) {
     };
   });
   ASSERT_EQ(code(checkout()), "card_declined");
-  set([&](FakeServices::Handlers& handlers) { handlers.tokenise = good; });
-  std::vector<std::future<Response>> tabs;
-  for (int tab = 0; tab < 8; ++tab) {
+  // The winner waits in its billing check, because a later state gives the others another code. It
+  // holds no database connection there, and its deadline ends the request even without a release.
+  std::promise<void> release;
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.tokenise = good;
+    handlers.billing = [released = release.get_future().share()](rpc::ServerCall&, const auto&) {
+      released.wait();
+      return contracts::verification::CheckReply();
+    };
+  });
+  constexpr int kTabs = 8;
+  static_assert(kTabs <= kThreads);
+  base::Mailbox<Response> responses;
+  for (int tab = 0; tab < kTabs; ++tab) {
     CheckoutRequest request_body = cart();
     request_body.canonical_body = "tab " + std::to_string(tab);
-    tabs.push_back(begin(std::move(request_body)));
+    platform_->runner.run(std::move(request_body), {kKey, "", "203.0.113.9"},
+                          [&](Response response) { responses.put(std::move(response)); });
   }
-  int bought = 0;
-  for (auto& tab : tabs) {
-    const Response response = tab.get();
-    bought += response.status == 202 ? 1 : 0;
-    if (response.status != 202) {
-      EXPECT_EQ(code(response), "in_progress") << response.body;
-    }
+  for (int loser = 1; loser < kTabs; ++loser) {
+    const Response response = responses.take();
+    EXPECT_EQ(code(response), "in_progress") << response.body;
   }
-  EXPECT_EQ(bought, 1);
+  release.set_value();
+  const Response bought = responses.take();
+  EXPECT_EQ(bought.status, 202) << bought.body;
   EXPECT_EQ(services().submit_count(), 1u);
   EXPECT_EQ(count("orders.orders"), 2);
 }

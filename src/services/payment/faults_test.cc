@@ -1,10 +1,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <future>
 #include <map>
 
 #include "absl/strings/str_cat.h"
 #include "payment/payments.h"
+#include "tests/fakes/payment/flaky_intents.h"
 #include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/telemetry/captured_log.h"
 
@@ -141,12 +143,12 @@ TEST_F(FaultsTest, LostLookupIsRetried) {
 }
 
 TEST_F(FaultsTest, LateResponseIsRecordedOnArrival) {
-  restart(/*pending_after_ms=*/400);  // A call without a fault finishes well within this.
-  for (const char* step : {"authorise", "capture"}) {
-    const OrderCall call = new_call_with(step, "late", 1'000);
-    expect_charged_once(call);
-    EXPECT_EQ(payments_->provider_counters().late, step == std::string("authorise") ? 0u : 1u);
-  }
+  restart(/*pending_after_ms=*/10'000);  // A capture without a fault is on time on a slow host.
+  expect_charged_once(new_call_with("authorise", "late", 1'000));
+  EXPECT_EQ(payments_->provider_counters().late, 0u);
+  restart(/*pending_after_ms=*/400);
+  expect_charged_once(new_call_with("capture", "late", 1'000));
+  EXPECT_EQ(payments_->provider_counters().late, 1u);
 }
 
 TEST_F(FaultsTest, DelayedRequestTakesEffectOnce) {
@@ -156,9 +158,23 @@ TEST_F(FaultsTest, DelayedRequestTakesEffectOnce) {
 }
 
 TEST_F(FaultsTest, RestartDuringSlowProviderCallChargesOnce) {
-  const OrderCall call = new_call_with("capture", "slow", 120);
+  std::promise<void> entered, release;
+  FlakyIntents slow(*sandbox_);
+  slow.fault = [&](std::string_view request, const std::string&) {
+    if (request == "capture") {
+      entered.set_value();
+      release.get_future().wait();
+    }
+    return FlakyIntents::Fault::kNone;
+  };
+  start(slow);
+  restart();
+  const OrderCall call = new_call();
   EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
   EXPECT_EQ(send_one(Phase::kCommit, call).code, ResultCode::kPending);
+  EXPECT_EQ(entered.get_future().wait_for(std::chrono::seconds(20)), std::future_status::ready);
+  release.set_value();
+  start(*sandbox_);
   restart();
   EXPECT_EQ(send_until_final(Phase::kCommit, call).code, ResultCode::kCommitted);
   EXPECT_EQ(provider_ledger(call), "authorise approved; capture approved");

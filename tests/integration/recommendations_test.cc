@@ -1,10 +1,12 @@
 // End-to-end tests of purchase-based suggestions: in the checkout response, in a book's similar
 // books and in a customer's recommendations.
 #include <gtest/gtest.h>
+#include <unistd.h>
 
-#include <chrono>
-#include <thread>
+#include <filesystem>
 
+#include "eventually.h"
+#include "failure_policy/policy_file.h"
 #include "http/client.h"
 #include "running_platform.h"
 
@@ -15,6 +17,23 @@ constexpr int kCustomers = 6;
 
 class Recommendations : public RunningPlatform {
  protected:
+  // By default, a checkout omits suggestions that take 150 ms, as they can on a busy host.
+  static void SetUpTestSuite() {
+    json::Value policy = failure_policy::to_json(failure_policy::built_in_failure_policy());
+    policy.at_pointer("/calls/suggestions/checkout/deadline_ms") = 5'000;
+    ASSERT_EQ(base::write_file(policy_file(), json::write(policy)), absl::OkStatus());
+    TestPlatform::Settings settings;
+    settings.arguments["orchestrator"] = {"--failure-policy", policy_file()};
+    start_platform(std::move(settings));
+  }
+  static void TearDownTestSuite() {
+    RunningPlatform::TearDownTestSuite();
+    std::filesystem::remove(policy_file());
+  }
+  static std::string policy_file() {
+    return testing::TempDir() + "recommendations_policy." + std::to_string(getpid());
+  }
+
   void SetUp() override {
     RunningPlatform::SetUp();
     if (IsSkipped() || HasFatalFailure()) return;
@@ -50,14 +69,12 @@ class Recommendations : public RunningPlatform {
   // Waits up to 30 s until the suggestions service, which processes completed orders
   // asynchronously, has counted `buyers` buyers of `book`.
   bool wait_counted(const TestBook& book, int64_t buyers) {
-    const auto deadline = within(30'000);
-    while (!deadline.passed(platform().clock())) {
-      const auto rows = platform().pool().query(
-          {"SELECT buyers FROM suggestions.book_buyers WHERE book_id = $1"}, {book.id}, deadline);
-      if (rows.ok() && !rows->empty() && rows->row_or_die().int64("buyers") >= buyers) return true;
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    }
-    return false;
+    return eventually([&] {
+      const auto rows =
+          platform().pool().query({"SELECT buyers FROM suggestions.book_buyers WHERE book_id = $1"},
+                                  {book.id}, within(10'000));
+      return rows.ok() && !rows->empty() && rows->row_or_die().int64("buyers") >= buyers;
+    });
   }
 
   std::unique_ptr<http::Client> client_;

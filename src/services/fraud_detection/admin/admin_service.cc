@@ -153,7 +153,8 @@ absl::StatusOr<fraud::WithdrawLabelReply> AdminService::withdraw_label(
 absl::StatusOr<fraud::ListLabelsReply> AdminService::list_labels(
     const fraud::ListLabelsRequest& request, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const size_t limit, page_size(request.limit()));
-  if (!request.cursor().empty() && !ids::parse_order_id(request.cursor()))
+  // The cursor is a stored order id, which may be malformed. PostgreSQL text cannot contain NUL.
+  if (request.cursor().find('\0') != std::string::npos)
     return invalid_request("cursor must be the next_cursor of the previous page");
   return store::list_labels(pool_, request.cursor(), limit, deadline);
 }

@@ -312,6 +312,25 @@ TEST_F(FraudAdminTest, DamagedEntryIsMarkedMatchesNothingAndCanBeRemoved) {
   sql("ALTER TABLE fraud.list_entry ALTER note SET NOT NULL");
 }
 
+TEST_F(FraudAdminTest, LabelListContinuesAfterMalformedOrderId) {
+  ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({new_order(), new_order()})).ok());
+  sql("UPDATE fraud.label SET order_id = 'wrong id'"
+      " WHERE order_id = (SELECT max(order_id) FROM fraud.label)");
+  fraud::ListLabelsRequest request;
+  request.set_limit(1);
+  const auto first = call(fraud::kListLabels, request).value();
+  ASSERT_EQ(first.labels_size(), 1);
+  EXPECT_EQ(first.labels(0).order_id(), "wrong id");
+  request.set_cursor(first.next_cursor());
+  const auto second = call(fraud::kListLabels, request);
+  ASSERT_TRUE(second.ok()) << second.status();
+  EXPECT_EQ(second->labels_size(), 1);
+  EXPECT_EQ(second->next_cursor(), "");
+
+  request.set_cursor(std::string(1, '\0'));
+  EXPECT_FALSE(call(fraud::kListLabels, request).ok());
+}
+
 TEST_F(FraudAdminTest, DamagedLabelIsMarkedAndCanBeWithdrawn) {
   ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({new_order(), new_order()})).ok());
   sql("ALTER TABLE fraud.label ALTER recorded_by DROP NOT NULL; UPDATE fraud.label"

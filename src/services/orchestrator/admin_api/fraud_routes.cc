@@ -62,7 +62,7 @@ absl::StatusOr<Request> fraud_page_request(const api::Call& call) {
   Request request;
   request.set_limit(static_cast<uint32_t>(limit));
   request.set_cursor(call.parameter("cursor").value_or(""));
-  if (!catalogue::printable(request.cursor())) return api::invalid_cursor();
+  if (request.cursor().find('\0') != std::string::npos) return api::invalid_cursor();
   return request;
 }
 

@@ -217,6 +217,18 @@ TEST_F(RouteAccessTest, EveryRoutePermitsExactlyTheExpectedCallers) {
   for (const auto& [name, callers] : expected) ADD_FAILURE() << name << " is not served";
 }
 
+// The gateway does not enforce Caller::kCustomer. This test and the previous one together fail if
+// the handler does not either, whatever expected_callers() lists for the route.
+TEST_F(RouteAccessTest, RouteIsDeclaredForCustomersExactlyIfOnlyTheyAreExpected) {
+  std::map<std::string, Callers> expected = expected_callers();
+  for (const api::Routes::Entry& entry : platform_.routes.entries()) {
+    const api::Route& route = *entry.route;
+    const std::string name = std::string(route.method) + " " + std::string(route.path);
+    EXPECT_EQ(route.caller == api::Caller::kCustomer, expected[name] == Callers{"customer"})
+        << name;
+  }
+}
+
 TEST_F(RouteAccessTest, EveryAdminRequestExceptPermittedGetIsAudited) {
   int64_t token_id = 0;
   for (const http::Route& route : platform_.router.routes()) {

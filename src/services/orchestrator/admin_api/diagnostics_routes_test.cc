@@ -101,7 +101,7 @@ TEST(DiagnosticsRoutes, OrderLogIncludesOwnLinesAndConcurrentWarnings) {
       << "ts=" << at(4'000) << " level=warning service=payment event=slow order_id=ord_other\n"
       << "ts=" << at(3'000) << " level=warning service=payment event=database_lost\n"
       << "-- " << at(1'000) << " killed by signal 9 (Killed)\n"
-      << "what a library says\n";
+      << "output of a library\n";
   std::ofstream(folder / "executor.log.1")
       << "ts=" << at(2'000)
       << " level=info service=order_executor event=parked order_id=" << kLoggedOrder.value

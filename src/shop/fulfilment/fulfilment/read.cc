@@ -11,12 +11,10 @@
 namespace bookstore::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(Record, (), (order, language, anonymised))
-BOOST_DESCRIBE_STRUCT(Shipment, (), (id, created_at_ms, carrier, tracking_number, tracking_url))
 BOOST_DESCRIBE_STRUCT(Refund, (), (id, created_at_ms, reason, status_changed_at_ms, failure))
 BOOST_DESCRIBE_STRUCT(RefundPart, (), (book_id, unshipped, returned, restocked))
 BOOST_DESCRIBE_STRUCT(UnmatchedRefund, (), (provider_refund_id, amount_minor))
 BOOST_DESCRIBE_STRUCT(Dispute, (), (id, reason, amount_minor, label_pending))
-BOOST_DESCRIBE_STRUCT(Withdrawal, (), (declared_at_ms, note, open))
 
 namespace {
 

@@ -4,8 +4,13 @@
 
 #include "fulfilment/plan.h"
 #include "fulfilment/record.h"
+#include "fulfilment/rows.h"
+#include "json/encode.h"
 
 namespace bookstore::fulfilment {
+
+BOOST_DESCRIBE_STRUCT(ShipmentLine, (), (book_id, quantity))
+
 namespace {
 
 template <class Items, class ToJson>
@@ -34,15 +39,9 @@ json::Array lines_json(const Record& record, const Balance& balance) {
 }
 
 json::Object shipment_json(const Shipment& shipment) {
-  const auto line_json = [](const ShipmentLine& line) {
-    return json::Object{{"book_id", line.book_id}, {"quantity", line.quantity}};
-  };
-  return {{"id", shipment.id},
-          {"created_at", base::format_rfc3339(shipment.created_at_ms)},
-          {"carrier", shipment.carrier},
-          {"tracking_number", shipment.tracking_number},
-          {"tracking_url", shipment.tracking_url},
-          {"lines", array_of(shipment.lines, line_json)}};
+  json::Object object = json::encode_object(shipment);
+  object["lines"] = json::encode(shipment.lines);
+  return object;
 }
 
 json::Array actions_json(const Record& record, const Refund& refund, base::WallMs now_ms) {
@@ -115,12 +114,7 @@ json::Object fulfilment_json(const Record& record, base::WallMs now_ms) {
                         {"reason", dispute.reason},
                         {"amount", money_json(record, dispute.amount_minor)}};
   });
-  if (const auto& withdrawal = record.withdrawal) {
-    object["withdrawal"] =
-        json::Object{{"declared_at", base::format_rfc3339(withdrawal->declared_at_ms)},
-                     {"note", withdrawal->note},
-                     {"open", withdrawal->open}};
-  }
+  if (record.withdrawal) object["withdrawal"] = json::encode(*record.withdrawal);
   return object;
 }
 

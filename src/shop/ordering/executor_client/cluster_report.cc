@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "json/encode.h"
 
 namespace bookstore::executor_client {
 namespace {
@@ -363,8 +364,6 @@ json::Object to_json(const ClusterReport& report) {
         {"sync_ms", row.status.sync_ms()},
         {"problem", row.problem}});
   }
-  json::Array issues;
-  for (const std::string& message : report.issues) issues.emplace_back(message);
   const json::Object orders{{"waiting", report.waiting},
                             {"executing", report.executing},
                             {"needs_attention", report.needs_attention}};
@@ -379,7 +378,7 @@ json::Object to_json(const ClusterReport& report) {
           {"format", report.format},
           {"orders", report.leader == 0 ? json::Value(nullptr) : json::Value(orders)},
           {"members", std::move(members)},
-          {"issues", std::move(issues)}};
+          {"issues", json::encode(report.issues)}};
 }
 
 std::vector<std::string> undiscovered_addresses(const std::vector<MemberStatus>& members) {

@@ -9,6 +9,7 @@
 #include "base/status.h"
 #include "cli/audit/damaged_orders.h"
 #include "cli/audit/refund_queries.h"
+#include "json/encode.h"
 #include "json/json.h"
 #include "postgres/decode.h"
 
@@ -461,19 +462,15 @@ json::Object AuditReport::to_json() const {
                                          {"expected", finding.expected},
                                          {"found", finding.found}});
   }
-  json::Object counts_json;
-  for (const auto& [name, n] : counts) counts_json[name] = n;
-  json::Array not_checked_json;
-  for (const std::string& check : not_checked) not_checked_json.emplace_back(check);
   return {{"ok", ok()},
           {"violations", violations},
           {"findings", findings_json},
-          {"not_checked", not_checked_json},
+          {"not_checked", json::encode(not_checked)},
           {"provider", provider},
           {"provider_since", provider_since_ms > 0
                                  ? json::Value(base::format_rfc3339(provider_since_ms))
                                  : json::Value()},
-          {"counts", counts_json}};
+          {"counts", json::encode(counts)}};
 }
 
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,

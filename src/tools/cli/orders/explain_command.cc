@@ -7,6 +7,7 @@
 #include "cli/orders/order_text.h"
 #include "cli/orders/order_trace.h"
 #include "ids/ids.h"
+#include "json/encode.h"
 #include "platform/state/state_dir.h"
 #include "telemetry/log_parser.h"
 #include "terminal/console.h"
@@ -138,13 +139,11 @@ void print_trace_json(const std::string& order_id, const OrderData& data,
                                       {"event", line.text},
                                       {"warning", line.warning}});
   }
-  json::Array messages;
-  for (const std::string& message : summary) messages.emplace_back(message);
   const json::Object object{{"order_id", order_id},
                             {"status", text_or_null(text_at(data.order, "/status"))},
                             {"reason", text_or_null(text_at(data.order, "/reason"))},
                             {"from_logs_only", data.events.empty()},
-                            {"summary", std::move(messages)},
+                            {"summary", json::encode(summary)},
                             {"trace", std::move(trace_json)}};
   print_json(object);
 }

@@ -9,6 +9,8 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "crypto/hash.h"
+#include "json/encode.h"
+#include "json/field.h"
 #include "platform/postgres/database_checks.h"
 #include "platform/postgres/temporary_database.h"
 #include "platform/state/endpoints.h"
@@ -42,23 +44,6 @@ struct TableCount {
 };
 BOOST_DESCRIBE_STRUCT(TableCount, (), (tables, is_shop))
 
-// Reads the fields of a manifest. `complete` becomes false if one is missing or has another type.
-struct ManifestReader {
-  const json::Object& object;
-  bool complete = true;
-
-  int64_t number(std::string_view name) {
-    const json::Value* const value = object.if_contains(name);
-    complete = complete && value != nullptr && value->is_int64();
-    return complete ? value->get_int64() : 0;
-  }
-  std::string text(std::string_view name) {
-    const json::Value* const value = object.if_contains(name);
-    complete = complete && value != nullptr && value->is_string();
-    return complete ? std::string(value->get_string()) : "";
-  }
-};
-
 }  // namespace
 
 int64_t DatabaseContents::order_count() const {
@@ -68,8 +53,6 @@ int64_t DatabaseContents::order_count() const {
 }
 
 json::Object manifest_json(const BackupManifest& manifest) {
-  json::Object orders;
-  for (const auto& [state, count] : manifest.contents.orders) orders[state] = count;
   return {{"format", kManifestFormat},
           {"snapshot_time", manifest.snapshot_time},
           {"postgres_version", manifest.postgres_version},
@@ -79,31 +62,30 @@ json::Object manifest_json(const BackupManifest& manifest) {
           {"schema_checksums", manifest.schema_checksums},
           {"cluster_id", manifest.contents.cluster_id},
           {"key_check", manifest.contents.key_check},
-          {"orders", orders}};
+          {"orders", json::encode(manifest.contents.orders)}};
 }
 
 absl::StatusOr<BackupManifest> parse_manifest(std::string_view text) {
   const absl::Status damaged = absl::DataLossError("the manifest is damaged; use another backup");
   const auto document = json::parse(text);
   if (!document.ok() || !document->is_object()) return damaged;
-  ManifestReader fields{document->get_object()};
-  if (fields.number("format") > kManifestFormat)
+  absl::Status error;
+  json::Field file(&*document, error);
+  const auto number = [](const json::Field& field) { return field.integer(INT64_MIN, INT64_MAX); };
+  if (number(file["format"]) > kManifestFormat)
     return absl::FailedPreconditionError("a newer version wrote this backup; use that version");
-  BackupManifest manifest{.snapshot_time = fields.text("snapshot_time"),
-                          .postgres_version = fields.number("postgres_version"),
-                          .sha256 = fields.text("sha256"),
-                          .contents = {.tables = fields.number("tables"),
-                                       .schema_version = fields.number("schema_version"),
-                                       .cluster_id = fields.text("cluster_id"),
-                                       .key_check = fields.text("key_check")}};
-  if (fields.object.contains("schema_checksums"))
-    manifest.schema_checksums = fields.text("schema_checksums");
-  const json::Value* const orders = fields.object.if_contains("orders");
-  if (!fields.complete || orders == nullptr || !orders->is_object()) return damaged;
-  for (const auto& entry : orders->get_object()) {
-    if (!entry.value().is_int64()) return damaged;
-    manifest.contents.orders[std::string(entry.key())] = entry.value().get_int64();
-  }
+  BackupManifest manifest{.snapshot_time = file["snapshot_time"].text(),
+                          .postgres_version = number(file["postgres_version"]),
+                          .sha256 = file["sha256"].text(),
+                          .contents = {.tables = number(file["tables"]),
+                                       .schema_version = number(file["schema_version"]),
+                                       .cluster_id = file["cluster_id"].text(),
+                                       .key_check = file["key_check"].text()}};
+  if (const json::Field checksums = file["schema_checksums"]; checksums.present())
+    manifest.schema_checksums = checksums.text();
+  for (const json::Field& count : file["orders"].members())
+    manifest.contents.orders[count.key()] = number(count);
+  if (!error.ok()) return damaged;
   return manifest;
 }
 

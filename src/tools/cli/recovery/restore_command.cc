@@ -19,6 +19,7 @@
 #include "cli/operators/record_command.h"
 #include "cluster_record/cluster_store.h"
 #include "crypto/hash.h"
+#include "json/encode.h"
 #include "keys/platform_key.h"
 #include "platform/config/config_file.h"
 #include "platform/options.h"
@@ -32,6 +33,9 @@
 #include "postgres/schema_version.h"
 
 namespace bookstore::cli {
+
+BOOST_DESCRIBE_STRUCT(RestoreResult, (), (orders_until, orders, checkout_closed))
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -457,10 +461,7 @@ Outcome restore_main(const Shop& shop, RestoreOptions options) {
   const auto result = run_restore(options, {console, stop});
   if (!result.ok())
     return options.database.empty() ? result.status() : mark_unavailable(result.status());
-  const json::Object summary{{"orders_until", result->orders_until},
-                             {"orders", result->orders},
-                             {"checkout_closed", result->checkout_closed}};
-  if (shop.as_json) print_json(summary);
+  if (shop.as_json) print_json(json::encode(*result));
   return 0;
 }
 

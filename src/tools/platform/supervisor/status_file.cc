@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "json/json.h"
+#include "json/encode.h"
 #include "terminal/text.h"
 
 namespace bookstore::platform {
@@ -27,12 +27,6 @@ int64_t number(const json::Object& object, const char* key) {
 std::string text(const json::Object& object, const char* key) {
   const json::Value* value = object.if_contains(key);
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
-json::Array to_json(const std::vector<std::string>& list) {
-  json::Array array;
-  for (const std::string& each : list) array.emplace_back(each);
-  return array;
 }
 
 std::vector<std::string> texts(const json::Object& object, const char* key) {
@@ -61,8 +55,8 @@ absl::Status write_status_file(const std::filesystem::path& path, const Platform
       path,
       json::write(json::Object{{"pid", status.supervisor},
                                {"services", services},
-                               {"allowed_origins", to_json(status.allowed_origins)},
-                               {"trusted_proxies", to_json(status.trusted_proxies)}}) +
+                               {"allowed_origins", json::encode(status.allowed_origins)},
+                               {"trusted_proxies", json::encode(status.trusted_proxies)}}) +
           "\n",
       {.durable = false});
 }

@@ -35,7 +35,7 @@ bookstore_test(NAME integration_checkers_test LABELS fast database integration T
   DEPS integration_harness SRCS checkers_test.cc)
 
 bookstore_test(NAME integration_recommendations_test LABELS fast database integration TIMEOUT 300
-  DEPS integration_harness failure_policy_file SRCS recommendations_test.cc)
+  DEPS integration_harness SRCS recommendations_test.cc)
 
 bookstore_test(NAME integration_tls_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS tls_test.cc)

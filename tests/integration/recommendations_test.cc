@@ -1,12 +1,8 @@
 // End-to-end tests of purchase-based suggestions: in the checkout response, in a book's similar
 // books and in a customer's recommendations.
 #include <gtest/gtest.h>
-#include <unistd.h>
-
-#include <filesystem>
 
 #include "eventually.h"
-#include "failure_policy/policy_file.h"
 #include "http/client.h"
 #include "running_platform.h"
 
@@ -17,23 +13,6 @@ constexpr int kCustomers = 6;
 
 class Recommendations : public RunningPlatform {
  protected:
-  // By default, a checkout omits suggestions that take 150 ms, as they can on a busy host.
-  static void SetUpTestSuite() {
-    json::Value policy = failure_policy::to_json(failure_policy::built_in_failure_policy());
-    policy.at_pointer("/calls/suggestions/checkout/deadline_ms") = 5'000;
-    ASSERT_EQ(base::write_file(policy_file(), json::write(policy)), absl::OkStatus());
-    TestPlatform::Settings settings;
-    settings.arguments["orchestrator"] = {"--failure-policy", policy_file()};
-    start_platform(std::move(settings));
-  }
-  static void TearDownTestSuite() {
-    RunningPlatform::TearDownTestSuite();
-    std::filesystem::remove(policy_file());
-  }
-  static std::string policy_file() {
-    return testing::TempDir() + "recommendations_policy." + std::to_string(getpid());
-  }
-
   void SetUp() override {
     RunningPlatform::SetUp();
     if (IsSkipped() || HasFatalFailure()) return;

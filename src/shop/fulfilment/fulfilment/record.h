@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/describe.h"
 #include "ids/ids.h"
 #include "money/money.h"
 #include "orders/order.h"
@@ -29,6 +30,8 @@ struct Shipment {
   std::string tracking_url;     // May be empty.
   std::vector<ShipmentLine> lines;
 };
+// Both the columns that are read and the members of the admin API's JSON.
+BOOST_DESCRIBE_STRUCT(Shipment, (), (id, created_at_ms, carrier, tracking_number, tracking_url))
 
 // The status of a refund's newest attempt, or kPaidOutside (docs/protocol.md B2, B3).
 enum class RefundStatus : uint8_t {
@@ -91,6 +94,8 @@ struct Withdrawal {
   std::string note;
   bool open = true;
 };
+// Both the columns that are read and the members of the admin API's JSON.
+BOOST_DESCRIBE_STRUCT(Withdrawal, (), (declared_at_ms, note, open))
 
 // The order may be in any state. Only a completed one has shipments, refunds or disputes.
 struct Record {

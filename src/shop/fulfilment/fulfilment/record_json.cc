@@ -4,7 +4,6 @@
 
 #include "fulfilment/plan.h"
 #include "fulfilment/record.h"
-#include "fulfilment/rows.h"
 #include "json/encode.h"
 
 namespace bookstore::fulfilment {

@@ -6,17 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "base/describe.h"
 #include "crash/durable_writes.h"
 #include "fulfilment/store.h"
 #include "json/json.h"
 
 // The statements and the transaction that this module's commands share. Internal to the module.
 namespace bookstore::fulfilment {
-
-// These fields are both the columns that are read and the members of the admin API's JSON.
-BOOST_DESCRIBE_STRUCT(Shipment, (), (id, created_at_ms, carrier, tracking_number, tracking_url))
-BOOST_DESCRIBE_STRUCT(Withdrawal, (), (declared_at_ms, note, open))
 
 // Appends the statements that read the orders, and returns the index of the first.
 size_t add_record_reads(postgres::Batch& batch, const std::vector<std::string>& order_ids);

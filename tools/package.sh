@@ -37,9 +37,11 @@ package_tree() {
 
 # package_deb PRESET DIR
 package_deb() {
+  local licence
   build_for_package "$1"
   ensure_pgvector ''
-  "$ROOT/deploy/debian/build.sh" "$ROOT/build/$1" "$POSTGRES_VERSION" "$2"
+  licence=$(pgvector_licence)
+  "$ROOT/deploy/debian/build.sh" "$ROOT/build/$1" "$POSTGRES_VERSION" "$licence" "$2"
 }
 
 run_package() {

@@ -195,13 +195,31 @@ server_headers() {
   printf '%s\n' "$unpacked/$headers"
 }
 
+unpack_pgvector() {
+  local source=$ROOT/build/pgvector/source
+  quietly "$ROOT/build/pgvector/unpack.log" "unpacking pgvector" \
+    dpkg-source -x "$source"/pgvector_*.dsc "$source/tree"
+}
+
+# Prints the path of pgvector's licence. `make install` omits it, so the source is fetched again if
+# another clone installed pgvector or the build folder was deleted.
+pgvector_licence() {
+  local licence=/usr/share/doc/postgresql-$POSTGRES_VERSION-pgvector/copyright
+  [[ -r $licence ]] || licence=$ROOT/build/pgvector/source/tree/debian/copyright
+  if [[ ! -r $licence ]]; then
+    download_pinned_pgvector || { prepare_private_apt && download_pgvector "$(list_source_versions | head -n 1)"; } ||
+      die "pgvector's licence cannot be fetched; see $ROOT/build/pgvector/download.log"
+    unpack_pgvector
+  fi
+  printf '%s\n' "$licence"
+}
+
 compile_pgvector() {
   local headers
   headers=$(server_headers) || exit 1
   log "building pgvector $1 from its source package"
   local source=$ROOT/build/pgvector/source
-  quietly "$ROOT/build/pgvector/unpack.log" "unpacking pgvector" \
-    dpkg-source -x "$source"/pgvector_*.dsc "$source/tree"
+  unpack_pgvector
   # An empty OPTFLAGS disables -march=native, so that the library also runs on other CPUs.
   local make=(make -s -C "$source/tree" "PG_CONFIG=/usr/lib/postgresql/$POSTGRES_VERSION/bin/pg_config"
     "CPPFLAGS=-I$headers" OPTFLAGS= with_llvm=no)

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# build.sh BUILD POSTGRES_VERSION OUT: packs a finished build, its debug symbols and the installed pgvector as three
-# .deb files in OUT. `./bookstore package deb` calls it. DPKG_DEB_COMPRESSOR_TYPE selects the compression.
+# build.sh BUILD POSTGRES_VERSION PGVECTOR_LICENCE OUT: packs a finished build, its debug symbols and the installed
+# pgvector as three .deb files in OUT. `./bookstore package deb` calls it.
+# DPKG_DEB_COMPRESSOR_TYPE selects the compression.
 set -euo pipefail
 shopt -s inherit_errexit
 umask 022
 
 readonly HERE=${BASH_SOURCE[0]%/*}
-readonly ROOT=$HERE/../.. BUILD=$1 POSTGRES_VERSION=$2 OUT=$3
+readonly ROOT=$HERE/../.. BUILD=$1 POSTGRES_VERSION=$2 PGVECTOR_LICENCE=$3 OUT=$4
 STAGE=$(mktemp -d)
 trap 'rm -rf -- "$STAGE"' EXIT
 
@@ -75,9 +76,7 @@ FIELDS
 pack_pgvector() {
   local name=postgresql-$POSTGRES_VERSION-pgvector libraries version
   local library=/usr/lib/postgresql/$POSTGRES_VERSION/lib/vector.so extension=/usr/share/postgresql/$POSTGRES_VERSION/extension
-  local copyright=/usr/share/doc/$name/copyright
-  [[ -r $copyright ]] || copyright=$ROOT/build/pgvector/source/tree/debian/copyright
-  install -D -m 644 "$copyright" "$STAGE/$name/usr/share/doc/$name/copyright"
+  install -D -m 644 "$PGVECTOR_LICENCE" "$STAGE/$name/usr/share/doc/$name/copyright"
   mkdir "$STAGE/$name/DEBIAN"
   cp --parents "$library" "$extension"/vector* "$STAGE/$name"
   version=$(sed -n "s/^default_version *= *'\(.*\)'/\1/p" "$extension/vector.control")

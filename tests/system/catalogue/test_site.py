@@ -87,4 +87,5 @@ def test_robots_file_leads_to_every_book_of_a_large_catalogue(shop, tmp_path):
     sitemaps = [locations(shop, url) for url in locations(shop, index)]
     assert max(map(len, sitemaps)) == 5000
     expected = [f"{PUBLIC_URL}/books/{book_id}" for book_id in sql(shop, "SELECT book_id FROM catalogue.book").split()]
+    expected += [f"{PUBLIC_URL}/legal/{page}" for page in ("imprint", "terms", "privacy", "returns")]
     assert sorted(sum(sitemaps, [])) == sorted([f"{PUBLIC_URL}/", *expected])

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FAULT_STATE, REVIEW, SCENES, STUCK, TIMELINE_ID, mockEvents, mockFraud, mockOrders, mockSession, mockTimeline } from './console_mocks.js';
-import { TOKEN, signIn } from './operator.js';
+import { TOKEN, checkLayout, signIn } from './operator.js';
 import { accessible, hasHeading, visit } from './shopper.js';
 
 async function visitMocked(t, path, scene = 'healthy', options = {}) {
@@ -226,6 +226,19 @@ test('a selected event shows its service’s log and its counterpart in the prev
   await details.getByText('The same step is circled in the other attempt.').waitFor();
   assert.equal(await page.getByRole('region', { name: 'Attempt 2', exact: true }).locator('.counterpart').count(), 1);
 });
+
+for (const hosts of [10, 16]) {
+  test(`a timeline with ${hosts} hosts does not widen the page`, async (t) => {
+    const page = await visitMocked(t, '/console');
+    const events = Array.from({ length: hosts }, (_, n) => ({ host: `host-${n}`, event: 'received', clock: { [`host-${n}`]: 1 } }));
+    await page.route('**/timeline', (route) => route.fulfill({ json: { order_id: TIMELINE_ID, checked_attempt: 2, cleaned_up: true, missing: [], events } }));
+    await page.goto(`/console/orders/${TIMELINE_ID}`);
+    await page.getByRole('listbox', { name: 'Events of attempt 2' }).waitFor();
+    await checkLayout(page, `timeline-${hosts}`);
+    await page.getByText('Compare the last two').click();
+    await checkLayout(page, `two-timelines-${hosts}`);
+  });
+}
 
 test('an open breaker shows its cause, duration and impact', async (t) => {
   const page = await visitMocked(t, '/console/breakers');

@@ -329,6 +329,7 @@ TEST_F(FraudAdminTest, LabelListContinuesAfterMalformedOrderId) {
 
   request.set_cursor(std::string(1, '\0'));
   EXPECT_FALSE(call(fraud::kListLabels, request).ok());
+  sql("DELETE FROM fraud.label");  // Later tests share the database.
 }
 
 TEST_F(FraudAdminTest, DamagedLabelIsMarkedAndCanBeWithdrawn) {

@@ -144,10 +144,8 @@ absl::Status check_query(const api::Route& route, const std::vector<std::string>
                           {{"query:" + safe_name, "unknown", "There is no such parameter."}});
     }
     // The public routes have stricter rules of their own.
-    if (!route.is_admin()) continue;
-    if (!is_utf8(value)) return api::invalid_parameter(name, "invalid", "Must be valid UTF-8.");
-    // Otherwise, a client that sends a null `next_cursor` as "" would read the list endlessly.
-    if (name == "cursor" && value.empty()) return api::invalid_cursor();
+    if (route.is_admin() && !is_utf8(value))
+      return api::invalid_parameter(name, "invalid", "Must be valid UTF-8.");
   }
   return absl::OkStatus();
 }

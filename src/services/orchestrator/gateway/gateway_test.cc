@@ -154,26 +154,5 @@ TEST(DeclarationCheck, UndeclaredProblemOrStatusFailsTheTest) {
   EXPECT_NONFATAL_FAILURE(check.respond({.status = 200}), "does not declare 200");
 }
 
-TEST(AdminLists, EmptyCursorIsRejected) {
-  const base::SystemClock clock;
-  Platform platform(kNoDatabase, clock);
-  int lists = 0;
-  for (const api::Routes::Entry& entry : platform.routes.entries()) {
-    const api::Route& route = *entry.route;
-    if (!route.is_admin() ||
-        std::ranges::count(route.parameters, api::kCursor.name, &api::Parameter::name) == 0)
-      continue;
-    ++lists;
-    const http::Request request{.method = "GET",
-                                .path = std::string(route.path),
-                                .query = {{"cursor", ""}},
-                                .headers = {{"Authorization", operator_bearer()}}};
-    const http::Response response = serve(platform.router, request)->response();
-    EXPECT_EQ(code(response), "invalid_parameter") << route.path;
-    EXPECT_NE(response.body.find("query:cursor"), std::string::npos) << route.path;
-  }
-  EXPECT_GT(lists, 0);
-}
-
 }  // namespace
 }  // namespace bookstore::orchestrator

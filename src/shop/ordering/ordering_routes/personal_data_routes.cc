@@ -51,9 +51,7 @@ CustomerRequest read_customer_fields(json::Object fields, CustomerAction action,
   request.email = reader.code("email", kEmailCharactersMax);
   if (action == CustomerAction::kExport) {
     request.cursor = reader.optional_code("cursor", kEmailCharactersMax);
-    const json::Value* const cursor = fields.if_contains("cursor");
-    const bool is_empty = cursor != nullptr && cursor->is_string() && cursor->get_string().empty();
-    if (is_empty || (!request.cursor.empty() && !ids::parse_order_id(request.cursor)))
+    if (!request.cursor.empty() && !ids::parse_order_id(request.cursor))
       reader.reject("cursor", "invalid", "Must be the next_cursor of the previous page.");
   }
   reader.reject_unknown_fields();

@@ -81,8 +81,7 @@ TEST_F(PersonalDataRoutesTest, RepeatedKeyAfterErasureNeitherBuysNorReturnsAToke
 
 TEST_F(PersonalDataRoutesTest, InvalidBodyReturns422) {
   for (const char* body : {"[]", "{}", R"({"email":" "})", R"({"email":"a@b.c","dry_run":"yes"})",
-                           R"({"email":"a@b.c","dryrun":true})", R"({"email":"a","cursor":"x"})",
-                           R"({"email":"a","cursor":""})"}) {
+                           R"({"email":"a@b.c","dryrun":true})", R"({"email":"a","cursor":"x"})"}) {
     for (const char* action : {"export", "erase"})
       EXPECT_EQ(post(action, *json::parse(body)).status, 422) << action << " " << body;
   }

@@ -188,9 +188,8 @@ absl::Status confirm_and_apply(const Shop& shop, const ReconcileOptions& options
     if (!shop.as_json) std::cout << text << std::endl;
   };
   // The database would refuse too, but only after the confirmation.
-  if (const std::string& reason = report.assessment.survey.closed_reason;
-      reason == cluster_record::make_closure(cluster_record::kDrill).reason)
-    return absl::FailedPreconditionError("nothing was changed; " + reason);
+  if (const auto& survey = report.assessment.survey; survey.drill)
+    return absl::FailedPreconditionError("nothing was changed; " + survey.closed_reason);
   BOOKSTORE_RETURN_IF_ERROR(confirm_plan(shop, options));
   const std::string confirmed = plan_table(report.assessment.plan);
   const auto id = procedure.apply(report.assessment);

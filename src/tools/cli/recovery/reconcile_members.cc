@@ -83,9 +83,9 @@ absl::Status add_logged_order(const contracts::executor::LoggedOrder& order, Rec
 Survey survey_members(const cluster_record::ClusterRow& cluster,
                       const std::vector<MemberStatus>& members) {
   Survey survey;
+  survey.drill = cluster.closed_code == cluster_record::kDrill;
   survey.log_expected = cluster.phase == cluster_record::Phase::kActive &&
-                        cluster.closed_code != cluster_record::kRestored &&
-                        cluster.closed_code != cluster_record::kDrill;
+                        cluster.closed_code != cluster_record::kRestored && !survey.drill;
   const std::string lineage = lineage_of(cluster, members);
   std::vector<MemberStatus> own;
   std::set<uint64_t> ids;

@@ -17,6 +17,7 @@ struct Survey {
   std::string leader;             // address; empty if no fully formed cluster has a leader
   std::string closed_reason;      // empty if neither the database nor a member reports a closure
   bool leader_closed = false;     // the leader itself has stopped executing
+  bool drill = false;             // the database is a restore drill
   bool all_responded = true;
   bool log_expected = true;     // false after a restore, and until the cluster has been formed
   bool database_older = false;  // the closure may be caused by a rollback of the database

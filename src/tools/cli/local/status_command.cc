@@ -309,7 +309,8 @@ Outcome show_status(const Shop& shop) {
   const platform::ServerReport server = inspect_database(rows, *endpoints, clock);
   for (const std::string& error : server.errors) problems.push_back("database: " + error);
   const backup_state::Assessment backup = read_backup(state, endpoints->database, clock);
-  if (backup.is_impaired())
+  // An unchecked backup is not healthy, but any other problem is more likely to be the cause.
+  if (backup.is_impaired() || (backup.state == "unknown" && problems.empty()))
     problems.insert(problems.begin(), "the backup needs attention (" + backup.state + ")");
   // Includes the supervisor and all its descendants.
   const uint64_t memory_bytes = platform::proportional_memory(platform->supervisor);

@@ -155,6 +155,20 @@ TEST_F(Status, DatabaseThatRefusesConnectionsIsNotReady) {
   EXPECT_THAT(output_, ::testing::ContainsRegex("postgres is not ready: .*/nowhere"));
 }
 
+TEST_F(Status, UncheckedBackupIsNotHealthy) {
+  serve_readyz();
+  const auto deadline = base::Deadline::after(clock_, 30'000);
+  const auto holder = postgres::Connection::open(database_, clock_, deadline);
+  ASSERT_TRUE(holder.ok()) << holder.status();
+  ASSERT_TRUE(
+      (*holder)
+          ->run("SET idle_in_transaction_session_timeout = 0; BEGIN; LOCK operators.backup_state",
+                deadline)
+          .ok());
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, ::testing::HasSubstr("the backup needs attention (unknown)"));
+}
+
 TEST_F(Status, ReachableDatabaseExitsWithZero) {
   serve_readyz();
   add_running("postgres");

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cli/command_line.h"
 
@@ -43,6 +44,9 @@ void add_force_new(CommandLine& line, CLI::App* cluster);
 void add_fraud_backtest(CommandLine& line, CLI::App* fraud);
 void add_fraud_model_commands(CommandLine& line, CLI::App* fraud);
 void add_suggestions_fit(CommandLine& line, CLI::App* parent);
+
+// For an option's callback: throws a usage error unless `values` suit the option `name` of `up`.
+void validate_setting(const std::string& name, const std::vector<std::string>& values);
 
 // Implements `logs --why`: prints the trace of one order from its timeline (the events that the
 // services recorded for it) and all service logs, or from the logs only if the platform is down.

@@ -322,10 +322,9 @@ absl::Status Platform::configure_backup(ServiceSpec& server) {
   const LocalServer local{.data = postgres_->data(),
                           .socket_folder = postgres_->socket_folder(),
                           .user = server.child.user};
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const Repository repository,
-      set_up_repository(options_.settings, local, state_.path() / "backup.passphrase", console_,
-                        [this] { return stop_.requested(); }));
+  BOOKSTORE_ASSIGN_OR_RETURN(const Repository repository,
+                             set_up_repository(options_.settings, local, state_.passphrase_file(),
+                                               console_, [this] { return stop_.requested(); }));
   for (const std::string& setting : repository.archive_settings())
     server.child.argv.insert(server.child.argv.end(), {"-c", setting});
   server.stop_grace_ms = kLastArchiveWaitMs;  // see stop_backup()

@@ -68,8 +68,7 @@ void add_archive(CommandLine& line) {
     const std::string name = option.name;
     if (!name.starts_with("backup-")) continue;
     const auto record = [&options, name](const std::string& value) {
-      if (const std::string error = platform::setting_error(name, {value}); !error.empty())
-        throw CLI::ValidationError("--" + name, error);
+      validate_setting(name, {value});
       options.settings[name] = {value};
     };
     command->add_option_function<std::string>("--" + name, record, option.help)

@@ -139,8 +139,7 @@ void add_lasting_option(CLI::App& command, const configuration::TableOption& opt
     const bool is_folder = name == "backup-repository" && values.front().find(':') == name.npos;
     if ((option.type.is_path() || is_folder) && !values.front().empty())
       values = {std::filesystem::absolute(values.front()).string()};
-    if (const std::string error = platform::setting_error(name, values); !error.empty())
-      throw CLI::ValidationError("--" + name, error);
+    validate_setting(name, values);
     // Without --own-model, --model only locates the pinned model, which is not a setting.
     if (name == "model" && !options.own_model)
       options.model = values.front();
@@ -220,6 +219,11 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
 }
 
 }  // namespace
+
+void validate_setting(const std::string& name, const std::vector<std::string>& values) {
+  if (const std::string error = platform::setting_error(name, values); !error.empty())
+    throw CLI::ValidationError("--" + name, error);
+}
 
 void add_up(CommandLine& line) {
   auto& options = line.make<platform::PlatformOptions>();

@@ -69,7 +69,7 @@ absl::Status check_empty_folder(const RestorePlan& plan) {
       !platform::has_embedded_database(plan.state))
     return absl::OkStatus();
   for (const fs::path& harmless :
-       {plan.state.logs(), plan.state.lock(), plan.passphrase_file(), fs::path("lost+found")})
+       {plan.state.logs(), plan.state.lock(), plan.state.passphrase_file(), fs::path("lost+found")})
     names.erase(harmless.filename());
   if (names.empty() || plan.options.replace) return absl::OkStatus();
   return absl::AlreadyExistsError(
@@ -92,9 +92,10 @@ absl::Status check_repository_options(RestorePlan& plan) {
   BOOKSTORE_RETURN_IF_ERROR(check_empty_folder(plan));
   platform::Settings settings = plan.options.settings;
   std::error_code ignored;
-  if (settings.try_emplace("backup-passphrase-file", std::vector{plan.passphrase_file().string()})
+  if (settings
+          .try_emplace("backup-passphrase-file", std::vector{plan.state.passphrase_file().string()})
           .second &&
-      !fs::exists(plan.passphrase_file(), ignored))
+      !fs::exists(plan.state.passphrase_file(), ignored))
     return absl::InvalidArgumentError(
         "pass the repository's passphrase with --backup-passphrase-file FILE");
   const std::string source = plan.options.backup.string().starts_with("s3://")

@@ -186,8 +186,7 @@ void add_restore_up_options(CLI::App& command, RestoreArguments& options) {
       continue;
     const auto record = [&options, &option, name](std::string value) {
       if (option.type.is_path() && !value.empty()) value = std::filesystem::absolute(value);
-      if (const std::string error = platform::setting_error(name, {value}); !error.empty())
-        throw CLI::ValidationError("--" + name, error);
+      validate_setting(name, {value});
       options.settings[name] = {value};
     };
     command.add_option_function<std::string>("--" + name, record, "as for 'up'")

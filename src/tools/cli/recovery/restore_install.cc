@@ -48,14 +48,14 @@ absl::Status install_restored_files(const RestorePlan& plan) {
         platform::update_config(plan.state, packaged_shop_options(plan.files, plan.state.path())));
   }
   if (plan.repository && plan.options.take_over &&
-      platform::read_passphrase(plan.passphrase_file()).value_or("") !=
+      platform::read_passphrase(plan.state.passphrase_file()).value_or("") !=
           plan.repository->passphrase) {
-    BOOKSTORE_RETURN_IF_ERROR(move_aside(plan, plan.passphrase_file(), "passphrase"));
-    BOOKSTORE_RETURN_IF_ERROR(base::write_file(plan.passphrase_file(),
+    BOOKSTORE_RETURN_IF_ERROR(move_aside(plan, plan.state.passphrase_file(), "passphrase"));
+    BOOKSTORE_RETURN_IF_ERROR(base::write_file(plan.state.passphrase_file(),
                                                plan.repository->passphrase + "\n", {.mode = 0600}));
   }
   BOOKSTORE_RETURN_IF_ERROR(platform::update_config(plan.state, plan.changes));
-  const fs::path drill = plan.state.path() / "drill";
+  const fs::path drill = plan.state.drill_marker();
   if (plan.result.drill) return base::write_file(drill, "");
   if (unlink(drill.c_str()) != 0 && errno != ENOENT)
     return base::file_error("cannot remove", drill);

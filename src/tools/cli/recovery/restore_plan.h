@@ -50,7 +50,6 @@ struct RestorePlan {
   RestoreResult result{.checkout_closed = !options.new_cluster, .drill = !options.take_over};
 
   bool external() const { return !options.database.empty(); }
-  std::filesystem::path passphrase_file() const { return state.path() / "backup.passphrase"; }
   // Identifies the backup and its target, so that a repeated restore recognises its own work.
   std::string marker() const;
 };

@@ -116,7 +116,7 @@ absl::Status check_backup_options(const Settings& settings, const StateDir& stat
         "--backup-repository works only with the embedded database; back up an external one with "
         "its own tools, and pass '--unset backup-repository --external-backup' (docs/backups.md)");
   std::error_code ignored;
-  if (fs::exists(state.path() / "drill", ignored))
+  if (fs::exists(state.drill_marker(), ignored))
     return absl::FailedPreconditionError(
         "--backup-repository: this shop is a restore drill, which must not write to a repository; "
         "to replace the original, run 'restore --take-over'");

@@ -42,6 +42,9 @@ class StateDir {
   std::filesystem::path location_file() const { return path_ / "location"; }
   // Exists from the first change that `restore` makes until it has succeeded.
   std::filesystem::path restore_marker() const { return path_ / "restore.incomplete"; }
+  // Exists in a restore drill. `up` reads it before the database has started.
+  std::filesystem::path drill_marker() const { return path_ / "drill"; }
+  std::filesystem::path passphrase_file() const { return path_ / "backup.passphrase"; }
   // Returns a stable hash of the path (12 hex digits), used to name the Raft cluster and resources
   // outside the folder.
   std::string short_name() const;

@@ -5,6 +5,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import threading
@@ -116,6 +117,7 @@ def test_backup_status_and_migrate_fit_beside_the_selling_shop(shop):
     with selling(shop, "beside") as visits, concurrent.futures.ThreadPoolExecutor() as threads:
         list(threads.map(repeat, [lambda: shop.run("backup", shop.folder / f"backup-{next(numbers)}"),
                                   status, lambda: subprocess.run(migrate, check=True)]))
+    assert not re.search("connection slots|too many c", (shop.primary.folder / "log").read_text())
     assert int(*sql(shop.primary.admin, "SELECT count(*) FROM pg_stat_activity WHERE usename ~ '^shop_'")) <= 15
 
 

@@ -632,6 +632,7 @@ $$;
 -- For the readiness check (docs/adr/0123): writes an order with the caller's privileges and undoes
 -- that. The caller's transaction still has a commit record, so it waits for the disk and the standby.
 -- A statement with `WHERE false` tests only the table's lock and the privilege.
+-- The order has ISO 4217's code for "no currency".
 CREATE FUNCTION orders.try_writes() RETURNS void LANGUAGE plpgsql SET lock_timeout = '1s' AS $$
 DECLARE
   id text := 'ord_' || lpad(pg_backend_pid()::text, 26, '0');

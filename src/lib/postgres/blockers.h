@@ -15,7 +15,7 @@ namespace bookstore::postgres {
 absl::StatusOr<std::string> describe_table_locks(Connection& connection, base::Deadline deadline);
 
 // Returns the result of `work`, which uses `connection`. If that takes over a second, a second
-// connection to `conninfo` looks for sessions that block it. `report` receives a sentence that
+// connection to `conninfo` looks for sessions that block it. `report` receives a message that
 // names them, on another thread, when they change and every 10 s. A timeout names them too.
 absl::Status report_blockers(Connection& connection, const std::string& conninfo,
                              const std::function<void(const std::string&)>& report,

@@ -20,7 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr base::DurationMs kBaseRestoreTimeoutMs = 24 * 3'600'000;
-// A running shop archives WAL every 30 s, even if it is idle.
+// A running shop archives WAL at least every 30 s, even if it is idle.
 constexpr base::DurationMs kOriginalQuietMs = 40'000;
 constexpr base::DurationMs kOriginalPollMs = 2'000;
 

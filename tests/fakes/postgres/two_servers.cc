@@ -14,6 +14,7 @@
 #include "base/status.h"
 #include "platform/os/ports.h"
 #include "platform/postgres/postgres_versions.h"
+#include "platform/isolation/isolation.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -68,7 +69,7 @@ absl::Status TwoServers::start(const PrepareFolder& prepare) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto installed, platform::installed_postgres());
   BOOKSTORE_ASSIGN_OR_RETURN(bin_, platform::choose_postgres(installed, data_folder(kFirst)));
   if (geteuid() == 0) {
-    BOOKSTORE_ASSIGN_OR_RETURN(user_, platform::find_user("postgres"));
+    BOOKSTORE_ASSIGN_OR_RETURN(user_, platform::ensure_database_user());
     if (chown(folder.c_str(), user_->uid, user_->gid) != 0)
       return absl::PermissionDeniedError(folder);
   }

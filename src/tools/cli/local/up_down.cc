@@ -1,5 +1,4 @@
 #include <poll.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -40,7 +39,7 @@ absl::StatusOr<std::optional<platform::Daemon>> detach_if_requested(bool detach,
 
 // Blocks until a stop signal arrives or the process `owner` (if not 0) exits.
 void wait_for_stop(pid_t owner, platform::StopSignal& stop) {
-  const platform::Fd process(owner == 0 ? -1 : static_cast<int>(syscall(SYS_pidfd_open, owner, 0)));
+  const platform::Fd process = owner == 0 ? platform::Fd() : platform::open_pidfd(owner);
   while (!stop.wait_ms(kOwnerPollMs)) {
     if (owner == 0) continue;
     pollfd event{process.get(), POLLIN, 0};
@@ -105,7 +104,7 @@ int down(const Shop& shop) {
     return terminal::fail(
         "the platform in " + state.path().string() +
         " is not visible from this shell; it may be running in another container");
-  const platform::Fd process(static_cast<int>(syscall(SYS_pidfd_open, *pid, 0)));
+  const platform::Fd process = platform::open_pidfd(*pid);
   if (kill(*pid, SIGTERM) != 0 && errno == EPERM)
     return terminal::fail("the platform belongs to another user (process " + std::to_string(*pid) +
                           ")");

@@ -55,7 +55,7 @@ absl::Status write_snapshot(const std::string& url, const fs::path& folder,
   if (programs.major_version() > exported.major_version)
     context.console.line(absl::StrCat(
         "WARNING: pg_dump is newer than the server, so a restore may need PostgreSQL ",
-        programs.major_version(), "; to avoid that, install postgresql-", exported.major_version));
+        programs.major_version(), "; to avoid that, install PostgreSQL ", exported.major_version));
   const fs::path archive = folder / kBackupArchive;
   BOOKSTORE_RETURN_IF_ERROR(
       base::write_file(archive, "", {.mode = 0600}));  // pg_dump keeps the mode

@@ -48,7 +48,7 @@ absl::Status prepare_recovered_shop(RestorePlan& plan, RecoveredShop shop) {
 absl::Status restore_embedded(RestorePlan& plan) {
   BOOKSTORE_RETURN_IF_ERROR(plan.scratch.create());
   std::error_code ignored;
-  fs::permissions(plan.scratch.path(), fs::perms(0755), ignored);  // for the user postgres
+  fs::permissions(plan.scratch.path(), fs::perms(0755), ignored);  // for PostgreSQL's user
   if (plan.repository)
     return with_recovered_shop({*plan.repository, plan.options.target, plan.options.take_over},
                                plan.scratch, plan.context,

@@ -20,13 +20,24 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr char kPgBackRest[] = "/usr/bin/pgbackrest";
 constexpr char kPgBackRestConfig[] = "pgbackrest.conf";
 constexpr char kS3AuthorityFile[] = "s3-ca.pem";
 // pgBackRest derives its key with a fast hash, so a short passphrase could be guessed.
 constexpr size_t kPassphraseBytesMin = 16;
 // Longer than pgBackRest's own retries, so that its error message is the one reported.
 constexpr base::DurationMs kRepositoryReadTimeoutMs = 60'000;
+
+absl::StatusOr<std::string> find_pgbackrest() {
+  if (const auto program = find_program("pgbackrest")) return program->string();
+  return absl::FailedPreconditionError(
+      "a backup repository needs pgBackRest, which is not on the PATH; install your system's "
+      "package 'pgbackrest', or see https://pgbackrest.org");
+}
+
+// The server replaces placeholders such as %p in archive_command, and then passes it to a shell.
+std::string quote_for_archive_command(const std::string& word) {
+  return "'" + absl::StrReplaceAll(word, {{"'", "'\\''"}, {"%", "%%"}}) + "'";
+}
 
 absl::Status read_s3_options(const Settings& settings, RepositoryOptions& options) {
   const process::Options values = options_of_up(settings);
@@ -130,9 +141,7 @@ absl::StatusOr<std::string> read_passphrase(const fs::path& file) {
 }
 
 absl::Status check_pgbackrest_installed() {
-  if (access(kPgBackRest, X_OK) == 0) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      "a backup repository needs pgBackRest; as root, run 'apt-get install pgbackrest'");
+  return find_pgbackrest().status();
 }
 
 absl::Status LocalServer::take_ownership(const fs::path& path) const {
@@ -142,7 +151,8 @@ absl::Status LocalServer::take_ownership(const fs::path& path) const {
 
 absl::StatusOr<Repository> Repository::configure(RepositoryOptions options, LocalServer server,
                                                  const fs::path& work) {
-  BOOKSTORE_RETURN_IF_ERROR(check_pgbackrest_installed());
+  Repository repository;
+  BOOKSTORE_ASSIGN_OR_RETURN(repository.program_, find_pgbackrest());
   std::error_code ignored;
   if (mkdir(work.c_str(), 0700) != 0 && (errno != EEXIST || fs::is_symlink(work, ignored)))
     return base::file_error("cannot create", work);
@@ -153,7 +163,6 @@ absl::StatusOr<Repository> Repository::configure(RepositoryOptions options, Loca
     BOOKSTORE_RETURN_IF_ERROR(base::write_file(work / name, text, {.mode = 0600}));
     BOOKSTORE_RETURN_IF_ERROR(server.take_ownership(work / name));
   }
-  Repository repository;
   repository.options_ = std::move(options);
   repository.server_ = std::move(server);
   repository.work_ = work;
@@ -165,7 +174,7 @@ absl::StatusOr<std::string> Repository::run(
     const Cancelled& cancelled, const std::function<void(std::string_view)>& on_output) const {
   // PGBACKREST_* and PG* variables would override the configuration.
   SubprocessSpec spec{
-      .argv = {kPgBackRest, "--config=" + (work_ / kPgBackRestConfig).string(), "--stanza=shop"},
+      .argv = {program_, "--config=" + (work_ / kPgBackRestConfig).string(), "--stanza=shop"},
       .user = server_.user,
       .directory = "/",
       .niceness = arguments.front() == "backup" ? 10 : 0,
@@ -233,8 +242,6 @@ absl::StatusOr<bool> Repository::has_files(const BaseBackup& backup,
 }
 
 std::vector<std::string> Repository::archive_settings() const {
-  const std::string config =
-      absl::StrReplaceAll((work_ / kPgBackRestConfig).string(), {{"'", "'\\''"}, {"%", "%%"}});
   // Queued WAL is dropped beyond the limit, and beyond four segments once less than 1 GiB is free.
   // That is checked only when the command starts, so it must not hang. A server that is stopping
   // waits for up to six attempts, which therefore get less time.
@@ -244,8 +251,7 @@ std::vector<std::string> Repository::archive_settings() const {
                        4 * kWalSegmentBytes,
                        "; limit=120; grep -q ^stopping postmaster.pid && limit=5; "
                        "exec env -i timeout --foreground --kill-after=1 $limit ",
-                       kPgBackRest, " --config='", config,
-                       "' --stanza=shop --archive-push-queue-max=$queue archive-push %p")};
+                       quote_for_archive_command(program_), " --config=", quote_for_archive_command(work_ / kPgBackRestConfig), " --stanza=shop --archive-push-queue-max=$queue archive-push %p")};
 }
 
 }  // namespace bookstore::platform

@@ -90,6 +90,7 @@ class Repository {
   RepositoryOptions options_;
   LocalServer server_;
   std::filesystem::path work_;
+  std::string program_;
 };
 
 }  // namespace bookstore::platform

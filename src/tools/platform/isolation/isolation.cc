@@ -56,17 +56,13 @@ absl::StatusOr<gid_t> ensure_service_group() {
   return entry->gr_gid;
 }
 
-// Returns the user `bookstore-ROLE`, and creates it and its own group if they are missing. Its only
-// supplementary group is `service_group`, whatever /etc/group lists.
-absl::StatusOr<User> ensure_service_user(const std::string& role, gid_t service_group) {
-  const std::string name = "bookstore-" + role;
+// Returns the user `name`, and creates it and its own group if they are missing.
+absl::StatusOr<User> ensure_system_user(const std::string& name) {
   BOOKSTORE_RETURN_IF_ERROR(
       ensure_account({"/usr/sbin/useradd", "--system", "--user-group", "--no-create-home",
                       "--home-dir", "/nonexistent", "--shell", "/usr/sbin/nologin", name},
                      [&] { return find_user(name).ok(); }));
-  BOOKSTORE_ASSIGN_OR_RETURN(User user, find_user(name));
-  user.groups = {service_group};
-  return user;
+  return find_user(name);
 }
 
 // Calls `check` on a temporary thread that has the identity of `user`, and returns its result.
@@ -102,6 +98,18 @@ bool bind_without_listening(const Fd& socket, const addrinfo& address, uid_t use
 }
 
 }  // namespace
+
+absl::StatusOr<User> ensure_database_user() {
+  constexpr char kOwnUser[] = "bookstore-postgres";
+  // Once that user exists it owns the data, even if a package adds `postgres` later.
+  for (const char* name : {kOwnUser, "postgres"})
+    if (auto user = find_user(name); user.ok()) return user;
+  auto created = ensure_system_user(kOwnUser);
+  if (created.ok()) return created;
+  return absl::FailedPreconditionError(absl::StrCat(
+      "PostgreSQL cannot run as root, and has no user of its own (", created.status().message(),
+      "); create the user ", kOwnUser, ", or run this command without root"));
+}
 
 absl::StatusOr<std::vector<Fd>> reserve_address(const std::string& address, uid_t user) {
   const auto parsed = http::parse_address(address);
@@ -401,7 +409,8 @@ absl::Status Isolation::run_as_own_user(const ServiceInstance& service, const En
   BOOKSTORE_RETURN_IF_ERROR(group_.status());
   SubprocessSpec& child = spec.child;
   const std::string role = service.name.substr(0, service.name.find('-'));
-  BOOKSTORE_ASSIGN_OR_RETURN(const User user, ensure_service_user(role, *group_));
+  BOOKSTORE_ASSIGN_OR_RETURN(User user, ensure_system_user("bookstore-" + role));
+  user.groups = {*group_};  // whatever /etc/group lists
   const auto value = [&](const char* name) { return value_of(find_variable(child, name)); };
   ServiceFiles files{.state = state_.path(),
                      .runtime = folder_of(service, endpoints),

@@ -19,6 +19,10 @@ namespace bookstore::platform {
 // Returns an error if the address cannot be bound.
 absl::StatusOr<std::vector<Fd>> reserve_address(const std::string& address, uid_t user);
 
+// Returns the user as which root runs PostgreSQL: `postgres`, or on a host without that account
+// `bookstore-postgres`, which is created on first use. Not thread-safe.
+absl::StatusOr<User> ensure_database_user();
+
 // Restricts the privileges of the services that `up` starts (docs/adr/0064). It holds descriptors
 // for them, so it must outlive the supervisor. Not thread-safe.
 class Isolation {

@@ -21,6 +21,7 @@
 #include "platform/state/state_dir.h"
 #include "postgres/connection.h"
 #include "postgres/decode.h"
+#include "platform/isolation/isolation.h"
 
 namespace bookstore::platform {
 namespace {
@@ -116,7 +117,7 @@ fs::path socket_folder_of(const StateDir& state) {
   return fs::path(geteuid() == 0 ? "/run" : "/tmp") / ("bookstore-" + state.short_name());
 }
 
-// Returns where the database is stored if the user postgres cannot access the state folder.
+// Returns where the database is stored if the server's user cannot access the state folder.
 fs::path system_folder(const StateDir& state) {
   return fs::path("/var/lib/bookstore") / state.short_name();
 }
@@ -161,7 +162,7 @@ absl::Status ensure_private_folder(const fs::path& path, const std::optional<Use
 
 bool reachable_by(const User& user, const fs::path& folder) {
   const auto finished = run_subprocess(
-      {.argv = {"/usr/bin/test", "-x", folder.string()}, .user = user, .directory = "/"});
+      {.argv = {"/bin/sh", "-c", R"(test -x "$0")", folder.string()}, .user = user, .directory = "/"});
   return finished.ok() && finished->ok();
 }
 
@@ -193,7 +194,7 @@ absl::StatusOr<EmbeddedPostgres> EmbeddedPostgres::prepare(const StateDir& state
   database.options_ = options;
   BOOKSTORE_ASSIGN_OR_RETURN(const PostgresVersions installed, installed_postgres());
   if (geteuid() == 0) {
-    BOOKSTORE_ASSIGN_OR_RETURN(database.user_, find_user("postgres"));
+    BOOKSTORE_ASSIGN_OR_RETURN(database.user_, ensure_database_user());
   }
   BOOKSTORE_RETURN_IF_ERROR(database.choose_data_folder(state));
   if (options.create_data)
@@ -240,7 +241,7 @@ absl::Status EmbeddedPostgres::choose_data_folder(const StateDir& state) {
   }
   if (home != link)
     warning_ =
-        "the database is stored in " + home.string() + " so that the user postgres can access it";
+        "the database is stored in " + home.string() + " so that PostgreSQL's user can access it";
   BOOKSTORE_RETURN_IF_ERROR(ensure_private_folder(home, user_));
   data_ = home / "data";
   return absl::OkStatus();
@@ -289,19 +290,21 @@ absl::Status EmbeddedPostgres::init_cluster() const {
 // Only the user that runs the platform can connect as the superuser or the owner. The services'
 // roles need their passwords.
 absl::Status EmbeddedPostgres::write_access_rules(const fs::path& cluster) const {
-  std::string user_name = current_user().name;
+  const auto allow = [](const User& user, const char* role) {
+    return "platform \"" + user.name + "\" " + role + "\n";
+  };
+  const User self = current_user();
   BOOKSTORE_RETURN_IF_ERROR(base::write_file(cluster / "pg_hba.conf",
                                              "local all postgres,bookstore peer map=platform\n"
                                              "local replication postgres peer map=platform\n"
                                              "local all all scram-sha-256\n"));
   BOOKSTORE_RETURN_IF_ERROR(base::write_file(
-      cluster / "pg_ident.conf", "platform " + user_name + " postgres\nplatform " + user_name +
-                                     " " + kRole + "\nplatform postgres postgres\n"));
+      cluster / "pg_ident.conf", allow(self, "postgres") + allow(self, kRole) + (user_ ? allow(*user_, "postgres") : "")));
   if (!user_.has_value()) return absl::OkStatus();
   for (const char* name : {"pg_hba.conf", "pg_ident.conf"})
     if (lchown((cluster / name).c_str(), user_->uid, user_->gid) != 0)
       return absl::PermissionDeniedError("cannot change the owner of " + (cluster / name).string() +
-                                         " to postgres");
+                                         " to " + user_->name);
   return absl::OkStatus();
 }
 

@@ -15,6 +15,7 @@
 #include "platform/supervisor/signals.h"
 #include "platform/wait_ready.h"
 #include "postgres/connection.h"
+#include "platform/isolation/isolation.h"
 
 namespace bookstore::platform {
 namespace {
@@ -55,7 +56,7 @@ class EmbeddedPostgresTest : public ::testing::Test {
   // the process in it belongs to that user.
   Subprocess spawn_unrelated_process() const {
     SubprocessSpec spec{.argv = {"/usr/bin/tail", "-f", "/dev/null"}, .directory = "/"};
-    if (geteuid() == 0) spec.user = *find_user("postgres");
+    if (geteuid() == 0) spec.user = *ensure_database_user();
     return *spawn(spec);
   }
 

@@ -35,13 +35,21 @@ absl::StatusOr<int> version_of_programs(const fs::path& bin) {
                              " (BOOKSTORE_POSTGRES_BIN) does not contain a PostgreSQL server");
 }
 
+// Returns an empty path if the variable is not set.
+fs::path named_programs() {
+  const char* const named = std::getenv("BOOKSTORE_POSTGRES_BIN");
+  return named == nullptr ? "" : named;
+}
+
+std::string installation_advice(int major) {
+  return "install that version (on Debian and Ubuntu, the package postgresql-" + std::to_string(major) +
+         "; see https://www.postgresql.org/download). Unless it is under " + kInstalledIn +
+         ", name the folder of its programs in BOOKSTORE_POSTGRES_BIN";
+}
+
 }  // namespace
 
 absl::StatusOr<PostgresVersions> installed_postgres() {
-  if (const char* named = std::getenv("BOOKSTORE_POSTGRES_BIN"); named != nullptr) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const int version, version_of_programs(named));
-    return PostgresVersions{{version, named}};
-  }
   PostgresVersions found;
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(kInstalledIn, error)) {
@@ -49,10 +57,13 @@ absl::StatusOr<PostgresVersions> installed_postgres() {
     if (version > 0 && fs::exists(entry.path() / "bin" / "postgres", error))
       found[version] = entry.path() / "bin";
   }
+  if (const fs::path named = named_programs(); !named.empty()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const int version, version_of_programs(named));
+    found[version] = named;
+  }
   if (found.empty())
     return absl::NotFoundError(
-        "PostgreSQL's programs are not installed on this host; install the package postgresql, or "
-        "run this command on a host that has it");
+        "PostgreSQL's programs are not installed in /usr/lib/postgresql; install PostgreSQL, name the folder of its programs in BOOKSTORE_POSTGRES_BIN, or run this command on a host that has it");
   return found;
 }
 
@@ -63,30 +74,25 @@ int version_of_database(const fs::path& data) {
 
 absl::StatusOr<fs::path> choose_postgres(const PostgresVersions& installed, const fs::path& data) {
   const int needed = version_of_database(data);
-  if (needed == 0) return installed.rbegin()->second;
+  if (needed == 0) {
+    for (const auto& [version, bin] : installed)
+      if (bin == named_programs()) return bin;
+    return installed.rbegin()->second;
+  }
   if (const auto found = installed.find(needed); found != installed.end()) return found->second;
   std::string installed_list;
   for (const auto& [version, bin] : installed)
     installed_list += (installed_list.empty() ? "" : ", ") + std::to_string(version);
-  const std::string package = "postgresql-" + std::to_string(needed);
   return absl::FailedPreconditionError(
       "the database in " + data.string() + " was created by PostgreSQL " + std::to_string(needed) +
       " and requires that version (installed: " + installed_list +
-      "). Install it with 'apt-get install " + package +
-      "' and start again. If apt cannot find it, 'apt-get install postgresql-common && "
-      "/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh' adds the PostgreSQL repository. "
-      "To move the data to a newer version, see docs/operations.md");
+      "); " + installation_advice(needed) + ". To move the data to a newer version, see docs/operations.md");
 }
 
 absl::StatusOr<int> choose_client_version(const PostgresVersions& installed, int major) {
   if (const auto found = installed.lower_bound(major); found != installed.end())
     return found->first;
-  const std::string version = std::to_string(major);
-  return absl::FailedPreconditionError("the programs of PostgreSQL " + version +
-                                       " or later are required; install them with 'apt-get "
-                                       "install postgresql-" +
-                                       version +
-                                       "', or name their folder in BOOKSTORE_POSTGRES_BIN");
+  return absl::FailedPreconditionError("the programs of PostgreSQL " + std::to_string(major) + " or later are required; " + installation_advice(major));
 }
 
 }  // namespace bookstore::platform

@@ -11,16 +11,16 @@ namespace bookstore::platform {
 // EmbeddedPostgres to select a server.
 using PostgresVersions = std::map<int, std::filesystem::path>;
 
-// Returns the versions under /usr/lib/postgresql, or only the one in BOOKSTORE_POSTGRES_BIN if that
-// is set. Returns NotFound if there is none.
+// Returns the versions under /usr/lib/postgresql and the one in BOOKSTORE_POSTGRES_BIN, which
+// replaces an equal version. Returns NotFound if there is none.
 absl::StatusOr<PostgresVersions> installed_postgres();
 
 // Returns the major version that created the database in `data`, or 0 if there is no database.
 int version_of_database(const std::filesystem::path& data);
 
 // Returns the binaries for the database in `data`, since a server can only read the files of its
-// own major version. Returns the newest version if there is no database yet, and
-// FailedPrecondition, naming the package to install, if the required version is missing.
+// own major version. A new database gets those in BOOKSTORE_POSTGRES_BIN, or else the newest.
+// Returns FailedPrecondition, naming what to install, if the required version is missing.
 // `installed` must not be empty.
 absl::StatusOr<std::filesystem::path> choose_postgres(const PostgresVersions& installed,
                                                       const std::filesystem::path& data);

@@ -44,8 +44,21 @@ TEST_F(PostgresVersionsTest, MissingVersionErrorNamesPackageToInstall) {
     const std::string message = base::str(status.message());
     EXPECT_THAT(message, HasSubstr(data_.string()));
     EXPECT_THAT(message, HasSubstr("installed: 9, 14, 16"));
-    EXPECT_THAT(message, HasSubstr("apt-get install postgresql-" + std::string(version)));
+    EXPECT_THAT(message, HasSubstr("package postgresql-" + std::string(version)));
   }
+}
+
+TEST_F(PostgresVersionsTest, NamedProgramsCreateNewDatabasesAndDoNotHideOtherVersions) {
+  constexpr char kVariable[] = "BOOKSTORE_POSTGRES_BIN";
+  const std::string before = std::getenv(kVariable) != nullptr ? std::getenv(kVariable) : "";
+  ASSERT_TRUE(base::write_file(data_ / "postgres", "#!/bin/sh\necho '(PostgreSQL) 7.4'", {.mode = 0700}).ok());
+  unsetenv(kVariable);
+  PostgresVersions expected = installed_postgres().value_or(PostgresVersions());
+  expected[7] = data_;
+  setenv(kVariable, data_.c_str(), 1);
+  EXPECT_EQ(installed_postgres().value(), expected);
+  EXPECT_EQ(*choose_postgres({{7, data_}, {16, "/sixteen"}}, data_), data_);
+  setenv(kVariable, before.c_str(), 1);
 }
 
 TEST(ChooseClientVersion, ReturnsOldestVersionThatCanReadTheServer) {

@@ -17,8 +17,15 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <cstdlib>
 
 #include "base/status.h"
+#include "absl/strings/str_split.h"
+
+// The headers of glibc 2.28 lack this call of Linux 5.3.
+#ifndef SYS_pidfd_open
+#define SYS_pidfd_open 434
+#endif
 
 extern char** environ;
 
@@ -159,6 +166,20 @@ User current_user() {
   return {entry != nullptr ? entry->pw_name : std::to_string(geteuid()), geteuid(), getegid()};
 }
 
+std::optional<std::filesystem::path> find_program(const std::string& name) {
+  const char* const path = std::getenv("PATH");
+  for (const absl::string_view folder : absl::StrSplit(path != nullptr ? path : "/usr/bin", ':')) {
+    std::filesystem::path file = std::filesystem::path(base::str(folder)) / name;
+    if (std::error_code ignored; file.is_absolute() && std::filesystem::is_regular_file(file, ignored) && access(file.c_str(), X_OK) == 0)
+      return file;
+  }
+  return std::nullopt;
+}
+
+Fd open_pidfd(pid_t pid) {
+  return Fd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
+}
+
 absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec) {
   const ExecArguments prepared = prepare(spec);
   BOOKSTORE_ASSIGN_OR_RETURN(Pipe error, make_pipe());
@@ -180,10 +201,10 @@ absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec) {
     return system_error("cannot start " + spec.argv[0]);
   }
   Subprocess child{.pid = pid,
-                   .pidfd = Fd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0))),
+                   .pidfd = open_pidfd(pid),
                    .output = std::move(output.read)};
   if (!child.pidfd.open()) {
-    const absl::Status status = system_error("pidfd_open");
+    const absl::Status status = system_error("pidfd_open (Linux 5.3 or later)");
     kill(pid, SIGKILL);
     waitpid(pid, nullptr, 0);
     return status;

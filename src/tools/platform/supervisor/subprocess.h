@@ -27,6 +27,13 @@ struct User {
 absl::StatusOr<User> find_user(const std::string& name);
 User current_user();
 
+// Returns the path of the executable file `name` in the first absolute folder of PATH that has one.
+std::optional<std::filesystem::path> find_program(const std::string& name);
+
+// Returns a descriptor that becomes readable when the process exits; see pidfd_open(2). On failure
+// it is not open, and errno is set.
+Fd open_pidfd(pid_t pid);
+
 // Describes how to start a child process. Used by the supervisor and for helper programs.
 struct SubprocessSpec {
   std::vector<std::string> argv;         // argv[0] is the program's path

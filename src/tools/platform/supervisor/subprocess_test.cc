@@ -28,6 +28,14 @@ TEST(Subprocess, ChildDoesNotInheritAnIgnoredStopSignal) {
   EXPECT_TRUE(WIFSIGNALED(finished->wait_status));
 }
 
+TEST(FindProgram, SearchesOnlyAbsoluteFoldersOfPathForFiles) {
+  const std::string before = std::getenv("PATH");
+  setenv("PATH", (std::filesystem::relative("/bin").string() + ":/missing:/:/bin").c_str(), 1);
+  EXPECT_EQ(find_program("sh"), "/bin/sh");
+  EXPECT_EQ(find_program("tmp"), std::nullopt);
+  setenv("PATH", before.c_str(), 1);
+}
+
 TEST(Subprocess, SpawnFailsForMissingProgram) {
   const auto child = spawn({.argv = {"/no/such/program"}});
   ASSERT_FALSE(child.ok());

@@ -122,7 +122,7 @@ void print_processes(const BenchReport& report, terminal::Console& console) {
        {fixed(total_ms / 1'000.0, 2) + " s"},
        {fixed(total_ms / static_cast<double>(std::max<uint64_t>(1, report.accepted)), 3) + " ms"},
        {""}});
-  console.table({"process", "CPU", "CPU per order", "memory (PSS)"}, rows);
+  console.table({"process", "CPU", "CPU per order", "memory (PSS; RSS without root)"}, rows);
 }
 
 void print_connections(const BenchReport& report, terminal::Console& console) {

@@ -95,7 +95,7 @@ class Checkers {
       const base::DurationMs elapsed_ms = clock_.steady_ms() - started_ms;
       if (elapsed_ms >= next_sample_ms) {
         next_sample_ms += kSampleIntervalMs;
-        samples.push_back(platform::proportional_memory(pid));
+        samples.push_back(platform::memory_use(pid).bytes);
         row.pss_peak_bytes = std::max(row.pss_peak_bytes, samples.back());
       }
       if (std::ssize(samples) == options_.tombstone_s) {

@@ -85,7 +85,7 @@ absl::StatusOr<PlatformSample> sample_platform(const platform::StateDir& state,
   for (const platform::ServiceView& view : status.services) {
     if (view.pid > 0)
       sample.services[view.name] = {
-          view.pid, platform::cpu_time_ms(view.pid), platform::proportional_memory(view.pid), {}};
+          view.pid, platform::cpu_time_ms(view.pid), platform::memory_use(view.pid).bytes, {}};
   }
   for (const auto& group : platform::service_groups(endpoints)) {
     for (const platform::ServiceInstance& service : group)

@@ -34,8 +34,13 @@ def check_metrics(platform):
 
 
 def test_documented_commands_succeed_and_metrics_pass_promtool(platform, bookstore):
-    platform.up()
+    summary = platform.up()
+    assert summary.count("migrated") == 1 and "unix:" not in summary and "WARNING" not in summary
+    assert re.search(r"^shop +http.*\nconsole +http.*\nsign in .*admin\.token$", summary, re.MULTILINE)
     place_readme_order(platform)
+    status = platform.run("status")
+    assert "unix:" in status and "warning" not in status and " 0 B" not in status
+    assert not re.search("no_client_address|does not take part|ERROR", (platform.state / "logs/platform.log").read_text())
     platform.run("demo")
     platform.run("orders", "list", "needs_attention")
     platform.run("breakers")

@@ -332,7 +332,8 @@ def test_restore_beside_surviving_logs_names_the_later_orders(shop):
 
     output = shop.runbook("restore-from-backup", "Replace the database of a state folder",
                           BACKUP=shop.folder / "backup")
-    assert "WARNING: checkout is closed" in output
+    assert "checkout is closed: the database was restored" in output and "checkout is open" in output
+    assert "must act" not in output and "run './bookstore reconcile'" not in output
     shop.verify(lost="bc")
 
 

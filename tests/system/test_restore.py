@@ -84,8 +84,10 @@ def test_drill_does_not_affect_the_selling_original_and_cannot_take_over_beside_
             drill.runbook("restore-from-backup", "Run a drill", REPOSITORY=shop.repository, PASSPHRASE=shop.passphrase,
                           DRILL=drill.state)
             drill.up("--backup-repository", shop.repository, "--backup-passphrase-file", shop.passphrase, exits=(1,))
-            drill.up()
+            assert "must act" not in drill.up()
             drill.wait_until_closed("drill")
+            status = drill.run("status", exits=(1,))
+            assert "checkout is closed: this shop is a restore drill" in status and "lost" not in status
             assert "drill" in drill.run("reconcile", "--yes", exits=(1,))
             assert sql(drill.database, "SHOW archive_mode") == ["off"]
     finally:

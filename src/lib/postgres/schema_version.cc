@@ -11,6 +11,8 @@ namespace {
 
 constexpr base::DurationMs kSchemaCheckTimeoutMs = 3'000;
 constexpr char kUndefinedTable[] = "42P01";
+constexpr Statement kHasSchema{
+    "SELECT to_regclass('public.schema_migration') IS NOT NULL AS found"};
 constexpr Statement kSchemaChecksums{
     "SELECT coalesce(string_agg(checksum, ';' ORDER BY version), '') FROM public.schema_migration"};
 constexpr Statement kSchemaVersion{
@@ -20,10 +22,11 @@ constexpr Statement kSchemaVersion{
 
 absl::StatusOr<std::string> applied_schema_checksums(Connection& connection,
                                                      base::Deadline deadline) {
-  const auto rows = connection.query(kSchemaChecksums, {}, deadline);
-  if (rows.ok()) return one<std::string>(rows);
-  if (sqlstate(rows.status()) == kUndefinedTable) return "";
-  return rows.status();
+  // A query of the missing table would put an error into the server's log at every first start.
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool found,
+                             one<bool>(connection.query(kHasSchema, {}, deadline)));
+  if (!found) return "";
+  return one<std::string>(connection.query(kSchemaChecksums, {}, deadline));
 }
 
 absl::Status check_schema_checksums(std::string_view checksums, const std::string& subject,

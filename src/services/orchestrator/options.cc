@@ -43,6 +43,8 @@ absl::StatusOr<Options> read_options(const process::Options& values) {
   runner.lease_ms = runner.request_ms + kLeaseBeyondRequestMs;
   runner.unconfirmed_cards_max = values.integer("unconfirmed-cards-max");
   runner.payment_provider = options.payments.provider;
+  runner.is_trial = values.text("public-url").empty() &&
+                    runner.payment_provider != shop::PaymentProvider::kStripeLive;
   runner.payment_timeout_ms = values.integer("payment-timeout-seconds") * 1'000;
   return options;
 }

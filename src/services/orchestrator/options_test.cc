@@ -24,6 +24,12 @@ TEST(Options, LeaseOutlastsRequestTimeout) {
   EXPECT_GT(options.runner.lease_ms, options.runner.request_ms);
 }
 
+TEST(Options, ShopWithPublicUrlIsNoTrial) {
+  EXPECT_TRUE(read_options(default_options())->runner.is_trial);
+  EXPECT_FALSE(
+      read_options(default_options().set("public-url", "https://shop.example"))->runner.is_trial);
+}
+
 TEST(Options, RejectsStreamBudgetThatLeavesTooFewConnections) {
   const auto options = read_options(default_options().set("streams", "1024"));
   EXPECT_EQ(options.status().code(), absl::StatusCode::kInvalidArgument);

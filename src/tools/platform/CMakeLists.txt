@@ -14,13 +14,13 @@ bookstore_library(NAME platform LAYER 4
        postgres/database_checks.cc postgres/dump.cc postgres/schema.cc postgres/server_check.cc secrets.cc postgres/service_roles.cc state/original_folder.cc state/executor_folders.cc
        isolation/isolation.cc isolation/ownership.cc isolation/runtime_folder.cc
        backup/contents.cc backup/continuous_backup.cc backup/repository.cc backup/saved_files.cc backup/setup.cc
-  DEPS backup_state base catalogue catalogue_tables configuration contracts crypto executor_client failure_policy
+  DEPS backup_state base catalogue catalogue_tables cluster_record_core configuration contracts crypto executor_client failure_policy
        failure_policy_file http json keys postgres rpc shop_core shop_settings telemetry terminal
   EXTERNAL absl threads toml)
 
 bookstore_test(NAME platform_test DEPS keys platform
   SRCS backup/contents_test.cc backup/saved_files_test.cc
-       state/address_test.cc certificates_test.cc secrets_test.cc isolation/isolation_test.cc supervisor/subprocess_test.cc state/endpoints_test.cc cluster_startup_test.cc supervisor/log_collector_test.cc os/ports_test.cc
+       state/address_test.cc certificates_test.cc secrets_test.cc isolation/isolation_test.cc supervisor/subprocess_test.cc state/endpoints_test.cc cluster_startup_test.cc supervisor/log_collector_test.cc os/ports_test.cc os/procfs_test.cc
        config/config_file_test.cc config/settings_test.cc fault_injection/fault_injector_test.cc postgres/postgres_versions_test.cc postgres/embedded_postgres_test.cc service_specs_test.cc state/original_folder_test.cc state/state_dir_test.cc supervisor/supervisor_test.cc)
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(platform_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")

@@ -83,6 +83,7 @@ ClusterAssessment assess_without_leader(const std::vector<ObservedMember>& membe
   result.problems.push_back(closed != nullptr
                                 ? closure_text(*closed)
                                 : "checkout is closed: the executor cluster has no leader");
+  if (closed != nullptr) result.closed_code = closed->closed_code();
   if (can_elect_leader(members)) return result;
   const bool exits = std::ranges::any_of(
       members, [](const ObservedMember& member) { return !member.start_failure.empty(); });
@@ -152,7 +153,8 @@ ClusterAssessment assess_cluster(const std::vector<ObservedMember>& members, int
   const executor::StatusReply* const leader =
       newest_status(members, [](const auto& status) { return status.leader(); });
   if (leader == nullptr) return assess_without_leader(members);
-  ClusterAssessment result{.state = ClusterState::kFormed, .has_leader = true};
+  ClusterAssessment result{
+      .state = ClusterState::kFormed, .closed_code = leader->closed_code(), .has_leader = true};
   const bool closed = !leader->closed_code().empty();
   for (int id = 1; id <= target_size; ++id) {
     auto [state, problem] = assess_member(members[static_cast<size_t>(id - 1)], id, *leader);

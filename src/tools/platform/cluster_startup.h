@@ -41,6 +41,7 @@ struct ClusterAssessment {
   };
   State state = State::kPending;
   std::vector<std::string> problems = {};  // for the operator; the most important one is last
+  std::string closed_code = {};  // if set, the last problem is this closure (cluster_record.h)
   bool has_leader = false;
   uint64_t remove = 0;  // a member above the target size that can be removed now; 0 if none
 };

@@ -48,6 +48,7 @@ struct PlatformOptions {
   pid_t owner = 0;         // the platform stops when this process exits; 0: no owner
   bool moved = false;      // a moved or copied state folder may use the original's database
   bool reset_key = false;  // bind the database to a new platform key
+  bool restoring = false;  // started by `restore`, which handles the closed checkout itself
   bool fault_injection = false;
   // Required if `fault_injection` is set. Called once before the orchestrators start; starts the
   // fault injection server and returns the value for their --fault-server option. The caller must

@@ -7,12 +7,14 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "backup_state/backup_state.h"
 #include "base/file.h"
 #include "base/health_issue.h"
 #include "base/status.h"
+#include "cluster_record/cluster_record.h"
 #include "contracts/methods.h"
 #include "failure_policy/policy_file.h"
 #include "http/client.h"
@@ -99,6 +101,15 @@ bool has_started(uint16_t port, bool known_closed, const base::Clock& clock) {
   return (known_closed || issues.contains("breakers") || any_has("checkout_closed") ||
           any_has("writes_failing")) &&
          !any_has(base::HealthIssue::kNotChecked);
+}
+
+// Describes a closed checkout that needs no operator. Returns "" in every other case.
+std::string expected_closure(const ClusterAssessment& cluster, const PlatformOptions& options) {
+  if (cluster.closed_code == cluster_record::kDrill)
+    return "This shop is a restore drill, so checkout stays closed.";
+  if (options.restoring && !cluster.closed_code.empty())
+    return "Next, the restored database is compared with the payment provider.";
+  return "";
 }
 
 }  // namespace
@@ -552,6 +563,7 @@ void Platform::start_status_writer() {
 // Returns the problems that start() has tolerated, the most important one last.
 std::vector<std::string> Platform::startup_problems() const {
   std::vector<std::string> problems = cluster_.problems;
+  if (!expected_closure(cluster_, options_).empty()) problems.pop_back();
   auto issues = parse_health_issues(fetch_readyz(endpoints_.orchestrator_metrics_port(), clock_));
   if (issues.contains("breakers")) problems.insert(problems.begin(), issues["breakers"].reason);
   if (issues["postgresql"].code == "writes_failing")
@@ -562,40 +574,34 @@ std::vector<std::string> Platform::startup_problems() const {
   return problems;
 }
 
-void Platform::print_summary() {
+void Platform::print_addresses() {
+  const auto print = [this](const char* label, const std::string& text) {
+    console_.line(absl::StrFormat("%-12s%s", label, text));
+  };
   const auto public_url = http::parse_public_url(options_.public_url);
   const std::string url = endpoints_.http_url() + (public_url.ok() ? public_url->base_path : "");
-  const std::string monitoring_url = "http://" + endpoints_.orchestrator_metrics_address();
-  std::vector<std::vector<terminal::Cell>> rows = {
-      {{"HTTP API", terminal::Colour::kBold}, {url + "/v1/books", terminal::Colour::kCyan}},
-      {{"OpenAPI"}, {url + "/openapi.json"}},
-      {{"readiness"}, {monitoring_url + "/readyz"}},
-      {{"metrics"}, {monitoring_url + "/metrics"}}};
-  if (has_pages() && options_.fault_injection)
-    rows.insert(rows.begin(),
-                {{"fault injection"}, {url + "/console/faults", terminal::Colour::kCyan}});
-  if (has_pages())
-    rows.insert(rows.begin(),
-                {{{"shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},
-                 {{"console"}, {url + "/console  token in " + endpoints_.admin_token_file}}});
-  if (public_url.ok()) rows.push_back({{"public URL"}, {public_url->text() + "/"}});
-  for (int instance = 2; instance <= endpoints_.orchestrators; ++instance)
-    rows.push_back({{"HTTP API " + std::to_string(instance)},
-                    {endpoints_.http_url(instance) + "/v1/books  metrics http://" +
-                         endpoints_.orchestrator_metrics_address(instance) + "/metrics",
-                     terminal::Colour::kCyan}});
-  for (const auto& group : service_groups(endpoints_))
-    for (const ServiceInstance& service : group)
-      if (service.default_port != 0)
-        rows.push_back({{service.name},
-                        {endpoints_.grpc_target(service.name) + "  metrics http://" +
-                         endpoints_.metrics_address(service.name) + "/metrics"}});
-  if (postgres_.has_value()) rows.push_back({{"PostgreSQL"}, {endpoints_.database}});
-  rows.push_back({{"payments"}, {payments_summary_}});
-  rows.push_back({{"state"}, {state_.path().string()}});
-  rows.push_back({{"configuration"}, {state_.config_file().string()}});
-  console_.table({"component", "address"}, rows);
-  if (!options_.settings.empty()) console_.line("options: " + describe_settings(options_.settings));
+  const auto link = [&](const char* path) {
+    return terminal::colourise(terminal::Colour::kCyan, url + path, console_.coloured());
+  };
+  if (has_pages()) {
+    print("shop", link("/"));
+    print("console", link("/console"));
+    print("sign in", "with the token in " + endpoints_.admin_token_file);
+    if (options_.fault_injection) print("faults", link("/console/faults"));
+  } else {
+    print("HTTP API", link("/v1/books"));
+  }
+  if (public_url.ok()) print("public URL", public_url->text() + "/");
+  print("payments", payments_summary_);
+  if (!options_.settings.empty())
+    print("options", describe_settings(options_.settings) + " (stored in " +
+                         state_.config_file().string() + ")");
+  print("details", "./bookstore status" +
+                       (options_.default_state ? "" : " --state " + state_.path().string()));
+}
+
+void Platform::print_summary() {
+  print_addresses();
   for (const std::string& warning : exposure_warnings(options_))
     console_.line("WARNING: " + warning);
   if (lacks_backup(options_.settings))
@@ -612,13 +618,19 @@ void Platform::print_summary() {
   if (const std::string warning = isolation_->warning(); !warning.empty())
     console_.line("WARNING: " + warning);
   if (!backup_warning_.empty()) console_.line("WARNING: " + backup_warning_);
+  print_outcome();
+}
+
+void Platform::print_outcome() {
   const std::vector<std::string> problems = startup_problems();
   const std::string elapsed = terminal::format_duration(clock_.steady_ms() - started_ms_);
-  console_.line(problems.empty() ? "ready in " + elapsed
-                                 : "started in " + elapsed + ", but an operator must act:");
+  const std::string closure = expected_closure(cluster_, options_);
+  if (problems.empty() && closure.empty()) return console_.line("ready in " + elapsed);
+  console_.line("started in " + elapsed + (problems.empty() ? "" : ", but an operator must act:"));
   for (const std::string& problem : problems)
     console_.line(
         terminal::colourise(terminal::Colour::kRed, "WARNING: " + problem, console_.coloured()));
+  if (!closure.empty()) console_.line(closure);
 }
 
 void Platform::show_logs() {

@@ -48,7 +48,7 @@ class Platform {
   // signal, or another error with a message for the user. After an error, stop() stops the
   // processes that have already started.
   absl::Status start();
-  // Prints the platform's URLs and addresses, and then either "ready" or the problems.
+  // Prints the shop's and the console's addresses, and then either "ready" or the problems.
   void print_summary();
   // Copies the services' log output to stdout from now on. The caller must then print only with
   // note(), because a write to a paused terminal blocks.
@@ -83,6 +83,8 @@ class Platform {
   absl::Status wait_until_ready(const ServiceInstance& service);
   absl::Status wait_for_vectors();
   void start_status_writer();
+  void print_addresses();
+  void print_outcome();
   std::vector<std::string> startup_problems() const;
 
   const PlatformOptions options_;

@@ -12,9 +12,9 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
+#include "platform/isolation/isolation.h"
 #include "platform/os/ports.h"
 #include "platform/postgres/postgres_versions.h"
-#include "platform/isolation/isolation.h"
 
 namespace bookstore::postgres {
 namespace {

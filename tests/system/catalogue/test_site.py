@@ -23,7 +23,7 @@ PUBLIC_URL = "https://example.com/shop"
 def shop():
     for platform in temporary_platform():
         summary = platform.up("--executors", 1, "--shop-name", NAME, "--public-url", PUBLIC_URL + "/")
-        assert re.search(r"console +http://\S+:\d+/shop/console ", summary), summary
+        assert re.search(r"console +http://\S+:\d+/shop/console\n", summary), summary
         yield platform
 
 

@@ -106,7 +106,8 @@ void PeerFilter::reject_all() {
 absl::Status PeerFilter::check(raft::NodeId peer, const std::string& cluster_id,
                                uint64_t incarnation) {
   const std::lock_guard lock(mutex_);
-  if (!accepting_) return absl::UnavailableError("this member does not take part in the cluster");
+  // Not Unavailable, which the sender logs as a failure: this happens whenever a member joins.
+  if (!accepting_) return absl::AbortedError("this member does not take part in the cluster");
   if (cluster_id != cluster_id_) {
     return absl::FailedPreconditionError(absl::StrCat("member ", peer, " belongs to cluster '",
                                                       cluster_id, "', not to ", cluster_id_));

@@ -54,7 +54,7 @@ class PeerFilter {
   void reject_all();
 
   // Returns FailedPrecondition for a peer of another cluster and for a process that a later
-  // incarnation of the same member has replaced, and Unavailable after reject_all().
+  // incarnation of the same member has replaced, and Aborted after reject_all().
   absl::Status check(raft::NodeId peer, const std::string& cluster_id, uint64_t incarnation);
 
  private:

@@ -260,8 +260,13 @@ Member::Status Member::status(base::SteadyMs now_ms) const {
                 .has_log = core().log().last_index() > 0,
                 .reason = reason_,
                 .closure = closure(now_ms)};
+  const bool is_restored = cluster_.closed_code == cluster_record::kRestored ||
+                           cluster_.closed_code == cluster_record::kDrill;
   if (standing_ == Standing::kRefused) {
     status.state = State::kRefused;
+  } else if (is_restored && !status.has_log) {
+    // A backup contains no Raft log, so an empty directory is expected.
+    status.reason = status.closure.reason;
   } else if (standing_ == Standing::kJoining || has_found_loss()) {
     status.state = loss_.empty() ? State::kStarting : State::kLostEntries;
     status.reason = absl::StrCat(

@@ -364,6 +364,19 @@ TEST(Member, WipedMemberDoesNotVoteAndRejoinsWhenALeaderExists) {
   EXPECT_EQ(cluster.database.cluster.id, id);
 }
 
+TEST(Member, EmptyDirectoryBesideRestoredDatabaseIsNoLoss) {
+  for (const char* code : {cluster_record::kRestored, cluster_record::kDrill}) {
+    MemberCluster cluster(3);
+    cluster.start_all();
+    ASSERT_TRUE(cluster.sells("a"));
+    cluster.database.cluster.closed_code = code;
+    for (int member = 1; member <= 3; ++member) cluster.restart_with(member, empty_directory());
+    EXPECT_FALSE(cluster.run_until([&] { return cluster.leader() != 0; }));
+    EXPECT_EQ(cluster.status(1).state, MemberState::kStarting);
+    EXPECT_EQ(cluster.status(1).reason, cluster_record::make_closure(code).reason);
+  }
+}
+
 TEST(Member, OldCopyIsReportedAndItsFilesAreKept) {
   MemberCluster cluster(3);
   cluster.start_all();

@@ -46,7 +46,7 @@ struct Context {
   const keys::CustomerTokens customer_tokens;
   KeyAndPriceLookup lookups;
   DeclineReports decline_reports;
-  MissingAddressWarning missing_addresses{services.clock};
+  MissingAddressWarning missing_addresses{services.clock, config.is_trial};
   shop::VoucherAttempts voucher_attempts{services.clock, services.metrics};
   CleanupTrigger cleanup_trigger;
 };

@@ -83,6 +83,8 @@ class Runner {
     base::DurationMs request_ms = 8'000;
     // The card budget: unconfirmed cards per client and hour (orders/cards/card_budget.h).
     int64_t unconfirmed_cards_max = 15;
+    // The shop has no public URL and takes no real money, so it expects clients on loopback.
+    bool is_trial = false;
     // Maximum number of book suggestions in a response.
     uint32_t suggestions_limit = 3;
     // How long one request has the exclusive right to process an order, before others may take it

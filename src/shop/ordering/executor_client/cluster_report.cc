@@ -216,6 +216,7 @@ std::string member_issue(const ClusterReport& report, const Row& row,
                         (report.leader == 0 && row.problem.starts_with("no_leader"));
   const std::string cause = row.problem.empty() || repeated ? "" : ": " + row.problem;
   if (row.role == "unreachable") return absl::StrCat(subject, " is not responding", cause);
+  if (row.role == "starting" && repeated && !report.closure.code.empty()) return "";
   if (row.role == "starting") return absl::StrCat(subject, " is starting and does not vote", cause);
   if (row.role == "lost_entries")
     return absl::StrCat(subject, " has lost log entries and does not vote", cause);

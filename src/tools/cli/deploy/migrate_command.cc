@@ -105,6 +105,7 @@ absl::StatusOr<postgres::MigrationReport> run_migrate(const Shop& shop,
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto report,
       platform::migrate_schema(*lock, url, console, postgres::NewerSchema::kAccept));
+  for (const std::string& file : report.applied) console.line("migrated    " + file);
   // This version's privileges would revoke those that the newer version's services need.
   roles.apply_privileges = !report.newer;
   if (!roles.passwords.empty())

@@ -14,8 +14,8 @@ namespace bookstore::cli {
 inline constexpr char kHungProcessHint[] =
     "find the pid with './bookstore status' and kill -9 it to force a restart";
 
-// The code of a /readyz warning that is expected in a local trial. `status` shows it, but it does
-// not make the platform unhealthy.
+// The code of a /readyz warning that is expected on a private network. `status` shows it, but it
+// does not make the platform unhealthy.
 inline constexpr char kNoClientAddressCode[] = "no_client_address";
 
 // The health of one process: its /readyz body, or the error of the request or of its gRPC health

@@ -39,11 +39,12 @@ struct Row {
   std::string not_ready_reason;  // set if the process is running but not ready
   std::string degraded;          // failing checks of a ready process
   std::string closure;           // why checkout is closed, if this process reports that
+  bool closed = false;           // not ready only because checkout is closed
   std::string warning;           // does not affect health
   uint64_t memory_bytes = 0;
   std::string address;
-  std::string user;         // empty if there is no process
-  std::string metrics_url;  // empty for the database
+  std::string user;           // empty if there is no process
+  uint16_t metrics_port = 0;  // 0 for the database
 };
 
 // Summarises the failing checks in a /readyz body: "postgresql: connection refused; executor: …".
@@ -104,22 +105,20 @@ std::optional<platform::ServiceInstance> service_named(const std::string& name,
 Row inspect_service(const platform::ServiceView& view, const platform::Endpoints& endpoints,
                     const base::Clock& clock) {
   Row row{.view = view, .user = platform::user_of_process(view.pid)};
-  if (view.pid > 0) row.memory_bytes = platform::proportional_memory(view.pid);
+  if (view.pid > 0) row.memory_bytes = platform::memory_use(view.pid).bytes;
   const std::optional<platform::ServiceInstance> service = service_named(view.name, endpoints);
   const bool database = !service.has_value();
   row.address = database                     ? endpoints.database
                 : service->default_port == 0 ? endpoints.http_url(service->instance)
                                              : endpoints.grpc_target(view.name);
-  if (!database)
-    row.metrics_url = absl::StrCat(
-        "http://127.0.0.1:", platform::readiness_port(*service, endpoints), "/metrics");
+  if (!database) row.metrics_port = platform::readiness_port(*service, endpoints);
   if (view.state != platform::ServiceState::kRunning) return row;
   if (database) {
     const absl::Status queried = query_database(endpoints.database, clock);
     row.hanging = absl::IsDeadlineExceeded(queried);
     row.not_ready_reason = base::str(queried.message());
   } else {
-    check_readiness(platform::readiness_port(*service, endpoints), clock, row);
+    check_readiness(row.metrics_port, clock, row);
   }
   if (row.not_ready_reason.empty() && !database && service->default_port == 0) {
     const absl::Status listener = check_public_listener(endpoints, service->instance, clock);
@@ -128,6 +127,13 @@ Row inspect_service(const platform::ServiceView& view, const platform::Endpoints
   }
   row.ready = row.not_ready_reason.empty();
   return row;
+}
+
+// Returns why checkout is closed, or "" if no process reports that.
+std::string closure_reason(const std::vector<Row>& rows) {
+  for (const Row& row : rows)
+    if (!row.closure.empty()) return row.closure;
+  return "";
 }
 
 // Returns a row for every process of the platform, including those that have not been started yet.
@@ -144,6 +150,9 @@ std::vector<Row> inspect_services(std::vector<platform::ServiceView> views,
   std::vector<Row> rows;
   for (const platform::ServiceView& view : views)
     rows.push_back(inspect_service(view, endpoints, clock));
+  const std::string closure = closure_reason(rows);
+  for (Row& row : rows)
+    row.closed = row.not_ready_reason == "executor: " + closure && !closure.empty();
   return rows;
 }
 
@@ -200,14 +209,13 @@ std::vector<std::string> status_problems(const std::vector<Row>& rows,
     else if (row.hanging)
       problems.push_back(absl::StrCat(name, " is hanging: process ", row.view.pid,
                                       " does not respond; ", kHungProcessHint));
-    else if (!row.ready)
+    else if (!row.ready && !row.closed)
       problems.push_back(name + " is not ready: " + row.not_ready_reason);
     else if (!row.degraded.empty())
       problems.push_back(name + " is degraded: " + row.degraded);
   }
-  const auto closed =
-      std::ranges::find_if(rows, [](const Row& row) { return !row.closure.empty(); });
-  if (closed != rows.end()) problems.push_back("checkout is closed: " + closed->closure);
+  if (const std::string closure = closure_reason(rows); !closure.empty())
+    problems.push_back("checkout is closed: " + closure);
   return problems;
 }
 
@@ -227,7 +235,9 @@ json::Object to_json(const Row& row) {
           {"since", base::format_rfc3339(row.view.since_ms)},
           {"memory_bytes", row.memory_bytes},
           {"address", row.address},
-          {"metrics", row.metrics_url}};
+          {"metrics", row.metrics_port == 0
+                          ? ""
+                          : absl::StrCat("http://127.0.0.1:", row.metrics_port, "/metrics")}};
 }
 
 // Describes the allowed CORS origins and trusted proxies that were passed to `up`.
@@ -241,9 +251,17 @@ std::string access_summary(const platform::PlatformStatus& platform) {
   return text;
 }
 
+std::string describe_memory(platform::MemoryUse memory) {
+  const std::string total = terminal::format_bytes(memory.bytes) + " total memory";
+  return memory.proportional
+             ? total + " (PSS)"
+             : "at most " + total + " (RSS, which counts shared libraries in each service)";
+}
+
 std::vector<terminal::Cell> to_cells(const Row& row, base::WallMs now_ms) {
   const bool running = row.view.state == platform::ServiceState::kRunning;
   const std::string state = row.hanging             ? "hanging"
+                            : row.closed            ? "closed"
                             : running && !row.ready ? "not ready"
                             : row.ready             ? "ready"
                                         : std::string(platform::name_of(row.view.state));
@@ -255,29 +273,33 @@ std::vector<terminal::Cell> to_cells(const Row& row, base::WallMs now_ms) {
           {std::to_string(row.view.unexpected_exits),
            row.view.unexpected_exits > 0 ? terminal::Colour::kYellow : terminal::Colour::kPlain},
           {terminal::format_bytes(row.memory_bytes)},
+          {row.metrics_port == 0 ? "-" : std::to_string(row.metrics_port)},
           {row.address}};
 }
 
 void print_status(const std::vector<Row>& rows, const std::vector<std::string>& problems,
                   const std::vector<std::string>& database_warnings,
                   const platform::PlatformStatus& platform, const platform::Endpoints& endpoints,
-                  const backup_state::Assessment& backup, uint64_t memory_bytes,
+                  const backup_state::Assessment& backup, platform::MemoryUse memory,
                   base::WallMs now_ms) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> cells;
   for (const Row& row : rows) cells.push_back(to_cells(row, now_ms));
-  console.table({"service", "state", "pid", "user", "age", "restarts", "memory", "address"}, cells);
+  console.table(
+      {"service", "state", "pid", "user", "age", "restarts", "memory", "metrics", "address"},
+      cells);
   for (const Row& row : rows) {
     if (row.view.unexpected_exits > 0)
       console.line(row.view.name + " last exited unexpectedly " + platform::exit_summary(row.view));
   }
   console.line("failure policy: " + endpoints.failure_policy_file());
   console.line("listening on " + endpoints.listen_host + "; " + access_summary(platform));
-  console.line("metrics: http://" + endpoints.orchestrator_metrics_address() + "/metrics");
+  console.line("metrics: http://" + endpoints.orchestrator_metrics_address() +
+               "/metrics; each metrics port also serves /readyz");
   console.line("admin console: " + endpoints.http_url() +
                "/console, token file: " + endpoints.admin_token_file);
   console.line("supervisor " + std::to_string(platform.supervisor) + ", " +
-               terminal::format_bytes(memory_bytes) + " total memory (PSS)");
+               describe_memory(memory));
   console.line("backup: " + backup.message);
   for (const Row& row : rows) {
     if (!row.warning.empty()) console.line("warning: " + row.view.name + ": " + row.warning);
@@ -313,7 +335,7 @@ Outcome show_status(const Shop& shop) {
   if (backup.is_impaired() || (backup.state == "unknown" && problems.empty()))
     problems.insert(problems.begin(), "the backup needs attention (" + backup.state + ")");
   // Includes the supervisor and all its descendants.
-  const uint64_t memory_bytes = platform::proportional_memory(platform->supervisor);
+  const platform::MemoryUse memory = platform::memory_use(platform->supervisor);
   if (shop.as_json) {
     json::Array services;
     for (const Row& row : rows) services.push_back(to_json(row));
@@ -328,10 +350,11 @@ Outcome show_status(const Shop& shop) {
         {"pid", platform->supervisor},
         {"http", endpoints->http_url()},
         {"metrics", "http://" + endpoints->orchestrator_metrics_address() + "/metrics"},
-        {"memory_bytes", memory_bytes},
+        {"memory_bytes", memory.bytes},
+        {"memory_is_pss", memory.proportional},
         {"services", services}});
   } else {
-    print_status(rows, problems, server.warnings, *platform, *endpoints, backup, memory_bytes,
+    print_status(rows, problems, server.warnings, *platform, *endpoints, backup, memory,
                  clock.wall_ms());
   }
   return problems.empty() ? kExitSuccess : kExitFailure;

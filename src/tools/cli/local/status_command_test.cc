@@ -49,10 +49,11 @@ class Status : public http::ServerTest {
     services_.push_back({.name = name, .state = platform::ServiceState::kRunning, .pid = getpid()});
   }
   // Makes /readyz respond with one failing check, or with none if `code` is empty.
-  void serve_readyz(int http_status = 200, const std::string& code = "") {
+  void serve_readyz(int http_status = 200, const std::string& code = "",
+                    const char* name = "check") {
     json::Array checks;
     if (!code.empty())
-      checks.push_back(json::Object{{"name", "check"}, {"code", code}, {"reason", "advice"}});
+      checks.push_back(json::Object{{"name", name}, {"code", code}, {"reason", "advice"}});
     router_.add("GET", "/readyz", [=](const std::shared_ptr<http::Exchange>& exchange) {
       exchange->respond(http::json_response(http_status, json::Object{{"checks", checks}}));
     });
@@ -145,6 +146,12 @@ TEST_F(Status, ClosedCheckoutIsLastLine) {
   serve_readyz(503, "checkout_closed");
   EXPECT_EQ(run_status(), 1);
   EXPECT_THAT(output_, ::testing::EndsWith("\ncheckout is closed: advice\n"));
+}
+
+TEST_F(Status, ClosureIsNotRepeatedForEachProcess) {
+  serve_readyz(503, "checkout_closed", "executor");
+  EXPECT_EQ(run_status(/*as_json=*/true), 1);
+  EXPECT_THAT(output_, HasSubstr(R"("problems":["checkout is closed: advice"])"));
 }
 
 TEST_F(Status, DatabaseThatRefusesConnectionsIsNotReady) {

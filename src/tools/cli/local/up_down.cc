@@ -209,6 +209,7 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
       "--fault-injection", options.fault_injection,
       "enable fault injection (kill, freeze, partition, slow down) at /console/faults; "
       "do not use in production");
+  command.add_flag("--restoring", options.restoring, "set by 'restore'")->group("");
   command.add_flag("--moved", options.moved,
                    "confirm that this state folder was moved or replaces the original, so that it "
                    "may use the original's database");

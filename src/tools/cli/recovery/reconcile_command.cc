@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
 #include "base/status.h"
 #include "cli/commands.h"
 #include "cli/local/readiness_text.h"
@@ -97,7 +98,9 @@ void wait_for_local_readiness(const platform::StateDir& state, const base::Clock
 void print_plan(const Report& report, bool force_new) {
   const auto& [survey, plan] = report.assessment;
   terminal::Console console(stdout);
-  if (!survey.closed_reason.empty()) console.line("checkout is closed: " + survey.closed_reason);
+  // Omits the advice to run the command that is already running.
+  const auto reason = absl::StripSuffix(survey.closed_reason, ": run './bookstore reconcile'");
+  if (!reason.empty()) console.line(absl::StrCat("checkout is closed: ", reason));
   for (const std::string& warning : survey.warnings) console.line("warning: " + warning);
   console.line(absl::StrCat("read the payment provider, the database and ", survey.logs.size(),
                             survey.logs.size() == 1 ? " Raft log" : " Raft logs"));

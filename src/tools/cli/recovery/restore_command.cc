@@ -77,7 +77,8 @@ absl::Status start_restored_shop(Shop& shop, const RestoreArguments& options, bo
                                                options.without_key ? " --reset-key" : "",
                                                "' and './bookstore reconcile ", mode, state, "'");
   console.line("Continuing with " + steps + ".");
-  std::vector<std::string> start = {platform::binary_folder() / "bookstore", "up", "--detach"};
+  std::vector<std::string> start = {platform::binary_folder() / "bookstore", "up", "--detach",
+                                    "--restoring"};
   start.insert(start.end(), options.up_arguments.begin(), options.up_arguments.end());
   if (packaged) start = {kPackageTakeOver, "start", mode};
   absl::Status status = run_restore_step(shop, start);

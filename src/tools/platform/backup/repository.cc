@@ -251,7 +251,9 @@ std::vector<std::string> Repository::archive_settings() const {
                        4 * kWalSegmentBytes,
                        "; limit=120; grep -q ^stopping postmaster.pid && limit=5; "
                        "exec env -i timeout --foreground --kill-after=1 $limit ",
-                       quote_for_archive_command(program_), " --config=", quote_for_archive_command(work_ / kPgBackRestConfig), " --stanza=shop --archive-push-queue-max=$queue archive-push %p")};
+                       quote_for_archive_command(program_),
+                       " --config=", quote_for_archive_command(work_ / kPgBackRestConfig),
+                       " --stanza=shop --archive-push-queue-max=$queue archive-push %p")};
 }
 
 }  // namespace bookstore::platform

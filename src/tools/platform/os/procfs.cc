@@ -54,10 +54,11 @@ uint64_t own_cpu_ms(pid_t pid) {
   return ticks * 1'000 / static_cast<uint64_t>(sysconf(_SC_CLK_TCK));
 }
 
-uint64_t own_memory(pid_t pid) {
-  std::ifstream file(proc(pid) / "smaps_rollup");
+// Reads a line such as "Pss: 12 kB". Returns 0 if there is none.
+uint64_t read_size_bytes(const fs::path& path, std::string_view label) {
+  std::ifstream file(path);
   for (std::string line; std::getline(file, line);) {
-    if (!line.starts_with("Pss:")) continue;
+    if (!line.starts_with(label)) continue;
     const size_t digits = line.find_first_of("0123456789");
     return digits == std::string::npos ? 0 : std::stoull(line.substr(digits)) * 1024;
   }
@@ -167,10 +168,17 @@ std::vector<uint64_t> socket_inodes_of(pid_t pid) {
   return inodes;
 }
 
-uint64_t proportional_memory(pid_t pid) {
-  uint64_t bytes = 0;
-  for (const pid_t process : with_descendants(pid)) bytes += own_memory(process);
-  return bytes;
+MemoryUse memory_use(pid_t pid) {
+  MemoryUse use;
+  for (const pid_t process : with_descendants(pid)) {
+    uint64_t bytes = read_size_bytes(proc(process) / "smaps_rollup", "Pss:");
+    if (bytes == 0) {
+      bytes = read_size_bytes(proc(process) / "status", "VmRSS:");
+      if (bytes > 0) use.proportional = false;
+    }
+    use.bytes += bytes;
+  }
+  return use;
 }
 
 uint64_t cpu_time_ms(pid_t pid) {
@@ -187,7 +195,7 @@ uint64_t own_cpu_time_ms() {
 }
 
 uint64_t own_memory_bytes() {
-  return own_memory(getpid());
+  return read_size_bytes(proc(getpid()) / "smaps_rollup", "Pss:");
 }
 
 }  // namespace bookstore::platform

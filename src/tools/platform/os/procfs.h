@@ -30,9 +30,14 @@ std::vector<uint64_t> socket_inodes_of(pid_t pid);
 // Returns `pid` followed by all of its descendants.
 std::vector<pid_t> with_descendants(pid_t pid);
 
-// Returns the proportional set size (PSS) of a process and its descendants, in bytes. Inaccessible
-// processes count as 0.
-uint64_t proportional_memory(pid_t pid);
+struct MemoryUse {
+  uint64_t bytes = 0;
+  bool proportional = true;  // if false, `bytes` is an upper bound
+};
+// Returns the proportional set size (PSS) of a process and its descendants. Reading that of a
+// non-dumpable process, such as a service, takes CAP_SYS_PTRACE. Without it, such a process counts
+// with its resident set size (RSS), which includes shared pages in full.
+MemoryUse memory_use(pid_t pid);
 
 // Returns the CPU time of a process and its descendants, including those already reaped.
 uint64_t cpu_time_ms(pid_t pid);

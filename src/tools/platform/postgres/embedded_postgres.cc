@@ -15,13 +15,13 @@
 
 #include "base/file.h"
 #include "base/status.h"
+#include "platform/isolation/isolation.h"
 #include "platform/os/fd.h"
 #include "platform/os/procfs.h"
 #include "platform/postgres/postgres_versions.h"
 #include "platform/state/state_dir.h"
 #include "postgres/connection.h"
 #include "postgres/decode.h"
-#include "platform/isolation/isolation.h"
 
 namespace bookstore::platform {
 namespace {
@@ -161,8 +161,10 @@ absl::Status ensure_private_folder(const fs::path& path, const std::optional<Use
 }
 
 bool reachable_by(const User& user, const fs::path& folder) {
-  const auto finished = run_subprocess(
-      {.argv = {"/bin/sh", "-c", R"(test -x "$0")", folder.string()}, .user = user, .directory = "/"});
+  const auto finished =
+      run_subprocess({.argv = {"/bin/sh", "-c", R"(test -x "$0")", folder.string()},
+                      .user = user,
+                      .directory = "/"});
   return finished.ok() && finished->ok();
 }
 
@@ -299,7 +301,8 @@ absl::Status EmbeddedPostgres::write_access_rules(const fs::path& cluster) const
                                              "local replication postgres peer map=platform\n"
                                              "local all all scram-sha-256\n"));
   BOOKSTORE_RETURN_IF_ERROR(base::write_file(
-      cluster / "pg_ident.conf", allow(self, "postgres") + allow(self, kRole) + (user_ ? allow(*user_, "postgres") : "")));
+      cluster / "pg_ident.conf",
+      allow(self, "postgres") + allow(self, kRole) + (user_ ? allow(*user_, "postgres") : "")));
   if (!user_.has_value()) return absl::OkStatus();
   for (const char* name : {"pg_hba.conf", "pg_ident.conf"})
     if (lchown((cluster / name).c_str(), user_->uid, user_->gid) != 0)

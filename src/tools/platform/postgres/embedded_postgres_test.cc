@@ -12,10 +12,10 @@
 
 #include "base/file.h"
 #include "base/status.h"
+#include "platform/isolation/isolation.h"
 #include "platform/supervisor/signals.h"
 #include "platform/wait_ready.h"
 #include "postgres/connection.h"
-#include "platform/isolation/isolation.h"
 
 namespace bookstore::platform {
 namespace {

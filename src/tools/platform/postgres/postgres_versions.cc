@@ -42,9 +42,9 @@ fs::path named_programs() {
 }
 
 std::string installation_advice(int major) {
-  return "install that version (on Debian and Ubuntu, the package postgresql-" + std::to_string(major) +
-         "; see https://www.postgresql.org/download). Unless it is under " + kInstalledIn +
-         ", name the folder of its programs in BOOKSTORE_POSTGRES_BIN";
+  return "install that version (on Debian and Ubuntu, the package postgresql-" +
+         std::to_string(major) + "; see https://www.postgresql.org/download). Unless it is under " +
+         kInstalledIn + ", name the folder of its programs in BOOKSTORE_POSTGRES_BIN";
 }
 
 }  // namespace
@@ -63,7 +63,9 @@ absl::StatusOr<PostgresVersions> installed_postgres() {
   }
   if (found.empty())
     return absl::NotFoundError(
-        "PostgreSQL's programs are not installed in /usr/lib/postgresql; install PostgreSQL, name the folder of its programs in BOOKSTORE_POSTGRES_BIN, or run this command on a host that has it");
+        "PostgreSQL's programs are not installed in /usr/lib/postgresql; install PostgreSQL, name "
+        "the folder of its programs in BOOKSTORE_POSTGRES_BIN, or run this command on a host that "
+        "has it");
   return found;
 }
 
@@ -85,14 +87,16 @@ absl::StatusOr<fs::path> choose_postgres(const PostgresVersions& installed, cons
     installed_list += (installed_list.empty() ? "" : ", ") + std::to_string(version);
   return absl::FailedPreconditionError(
       "the database in " + data.string() + " was created by PostgreSQL " + std::to_string(needed) +
-      " and requires that version (installed: " + installed_list +
-      "); " + installation_advice(needed) + ". To move the data to a newer version, see docs/operations.md");
+      " and requires that version (installed: " + installed_list + "); " +
+      installation_advice(needed) +
+      ". To move the data to a newer version, see docs/operations.md");
 }
 
 absl::StatusOr<int> choose_client_version(const PostgresVersions& installed, int major) {
   if (const auto found = installed.lower_bound(major); found != installed.end())
     return found->first;
-  return absl::FailedPreconditionError("the programs of PostgreSQL " + std::to_string(major) + " or later are required; " + installation_advice(major));
+  return absl::FailedPreconditionError("the programs of PostgreSQL " + std::to_string(major) +
+                                       " or later are required; " + installation_advice(major));
 }
 
 }  // namespace bookstore::platform

@@ -51,7 +51,9 @@ TEST_F(PostgresVersionsTest, MissingVersionErrorNamesPackageToInstall) {
 TEST_F(PostgresVersionsTest, NamedProgramsCreateNewDatabasesAndDoNotHideOtherVersions) {
   constexpr char kVariable[] = "BOOKSTORE_POSTGRES_BIN";
   const std::string before = std::getenv(kVariable) != nullptr ? std::getenv(kVariable) : "";
-  ASSERT_TRUE(base::write_file(data_ / "postgres", "#!/bin/sh\necho '(PostgreSQL) 7.4'", {.mode = 0700}).ok());
+  ASSERT_TRUE(
+      base::write_file(data_ / "postgres", "#!/bin/sh\necho '(PostgreSQL) 7.4'", {.mode = 0700})
+          .ok());
   unsetenv(kVariable);
   PostgresVersions expected = installed_postgres().value_or(PostgresVersions());
   expected[7] = data_;

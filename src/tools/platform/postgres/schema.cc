@@ -41,7 +41,10 @@ absl::StatusOr<postgres::MigrationReport> migrate_schema(const std::string& url,
                                                          const base::Clock& clock) {
   const base::Deadline deadline = base::Deadline::after(clock, kMigrationsTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(auto connection, postgres::Connection::open(url, clock, deadline));
-  return migrate_schema(*connection, url, console, postgres::NewerSchema::kReject);
+  auto report = migrate_schema(*connection, url, console, postgres::NewerSchema::kReject);
+  if (report.ok() && !report->applied.empty())
+    console.line("schema      migrated to version " + std::to_string(report->version));
+  return report;
 }
 
 absl::StatusOr<postgres::MigrationReport> migrate_schema(postgres::Connection& connection,
@@ -58,7 +61,6 @@ absl::StatusOr<postgres::MigrationReport> migrate_schema(postgres::Connection& c
   };
   const auto print = [&](const std::string& line) { console.line(line); };
   BOOKSTORE_RETURN_IF_ERROR(postgres::report_blockers(connection, url, print, migrate));
-  for (const std::string& file : report.applied) console.line("migrated    " + file);
   return report;
 }
 

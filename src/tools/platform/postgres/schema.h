@@ -18,7 +18,7 @@ inline constexpr base::DurationMs kMigrationsTimeoutMs = 900'000;  // one may re
 absl::StatusOr<postgres::MigrationReport> migrate_schema(const std::string& url,
                                                          terminal::Console& console,
                                                          const base::Clock& clock);
-// The same on an open connection to `url`.
+// The same on an open connection to `url`, without printing the result.
 absl::StatusOr<postgres::MigrationReport> migrate_schema(postgres::Connection& connection,
                                                          const std::string& url,
                                                          terminal::Console& console,

@@ -16,11 +16,11 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <cstring>
 #include <cstdlib>
+#include <cstring>
 
-#include "base/status.h"
 #include "absl/strings/str_split.h"
+#include "base/status.h"
 
 // The headers of glibc 2.28 lack this call of Linux 5.3.
 #ifndef SYS_pidfd_open
@@ -170,7 +170,9 @@ std::optional<std::filesystem::path> find_program(const std::string& name) {
   const char* const path = std::getenv("PATH");
   for (const absl::string_view folder : absl::StrSplit(path != nullptr ? path : "/usr/bin", ':')) {
     std::filesystem::path file = std::filesystem::path(base::str(folder)) / name;
-    if (std::error_code ignored; file.is_absolute() && std::filesystem::is_regular_file(file, ignored) && access(file.c_str(), X_OK) == 0)
+    if (std::error_code ignored; file.is_absolute() &&
+                                 std::filesystem::is_regular_file(file, ignored) &&
+                                 access(file.c_str(), X_OK) == 0)
       return file;
   }
   return std::nullopt;
@@ -200,9 +202,7 @@ absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec) {
     errno = child_errno;
     return system_error("cannot start " + spec.argv[0]);
   }
-  Subprocess child{.pid = pid,
-                   .pidfd = open_pidfd(pid),
-                   .output = std::move(output.read)};
+  Subprocess child{.pid = pid, .pidfd = open_pidfd(pid), .output = std::move(output.read)};
   if (!child.pidfd.open()) {
     const absl::Status status = system_error("pidfd_open (Linux 5.3 or later)");
     kill(pid, SIGKILL);

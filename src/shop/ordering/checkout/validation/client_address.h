@@ -20,8 +20,9 @@ class MissingAddressWarning {
  public:
   static constexpr base::DurationMs kDurationMs = 600'000;
 
-  // `clock` must outlive this object.
-  explicit MissingAddressWarning(const base::Clock& clock) : clock_(clock) {}
+  // `clock` must outlive this object. With `is_trial`, clients on loopback cause no warning.
+  MissingAddressWarning(const base::Clock& clock, bool is_trial)
+      : clock_(clock), is_trial_(is_trial) {}
 
   // Records such a checkout. Logs at most once per kDurationMs.
   void record(std::string_view client_ip);
@@ -30,6 +31,7 @@ class MissingAddressWarning {
 
  private:
   const base::Clock& clock_;
+  const bool is_trial_;
   std::atomic<base::SteadyMs> until_ms_{0};
 };
 

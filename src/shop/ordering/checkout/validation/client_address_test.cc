@@ -17,12 +17,21 @@ TEST(ClientNetwork, IsPublicIpv4AddressOrIpv6Prefix) {
 
 TEST(MissingAddressWarning, LastsTenMinutesAfterCheckout) {
   base::FakeClock clock;
-  MissingAddressWarning warning(clock);
+  MissingAddressWarning warning(clock, /*is_trial=*/false);
   EXPECT_TRUE(warning.issue().empty());
   warning.record("127.0.0.1");
   EXPECT_EQ(warning.issue().code, "no_client_address");
   clock.advance(MissingAddressWarning::kDurationMs);
   EXPECT_TRUE(warning.issue().empty());
+}
+
+TEST(MissingAddressWarning, TrialIgnoresOnlyLoopback) {
+  base::FakeClock clock;
+  MissingAddressWarning warning(clock, /*is_trial=*/true);
+  for (const char* client : {"127.0.0.1", "::1", "::ffff:127.0.0.2"}) warning.record(client);
+  EXPECT_TRUE(warning.issue().empty());
+  warning.record("10.1.2.3");
+  EXPECT_FALSE(warning.issue().empty());
 }
 
 TEST_F(RunnerTest, CardBudgetKeysHoldOnlyTwelveBitsOfHiddenDigits) {

@@ -8,23 +8,24 @@ ARG BASE_IMAGE=docker.io/library/debian:12-slim
 FROM ${BASE_IMAGE} AS toolchain
 COPY tools/log.sh tools/packages.sh /source/tools/
 RUN ROOT=/source INSTALL=yes bash -euo pipefail -c \
-      'source /source/tools/log.sh; source /source/tools/packages.sh; ensure_packages'
+      'source /source/tools/log.sh; source /source/tools/packages.sh; ensure_packages; need_tools nodejs npm'
 
 FROM toolchain AS compile
 # Another host for the download of the embedding model.
 ARG HF_ENDPOINT
+# Another registry for the npm packages of the web pages.
+ARG NPM_CONFIG_REGISTRY
 # The commit that the programs report as part of their version.
 ARG REVISION
 WORKDIR /source
 COPY . .
-# The package lists of the cached toolchain layer may be outdated, and the build downloads fontTools.
 RUN --mount=type=cache,id=bookstore-ccache,target=/var/cache/ccache \
     --mount=type=cache,id=bookstore-downloads,target=/source/.cache \
-    apt-get update -qq && \
+    --mount=type=cache,id=bookstore-npm,target=/root/.npm \
     CCACHE_DIR=/var/cache/ccache BOOKSTORE_REVISION="${REVISION}" ./bookstore package tree /out/programs && \
     DESTDIR=/out/debug cmake --install build/dist --prefix /usr --component debug && \
     deploy/image/split_tree.sh /out && \
-    rm -rf build
+    rm -rf build web/node_modules
 
 FROM scratch AS debug-symbols
 COPY --from=compile /out/debug/ /

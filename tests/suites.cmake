@@ -122,11 +122,13 @@ suite_test(NAME kubernetes SUITE kubernetes BUILDS apps PACKAGES ${kubernetes_pa
 suite_test(NAME kubernetes_smoke SUITE kubernetes-smoke BUILDS apps PACKAGES ${kubernetes_packages} SERIAL
   COMMAND ${pytest} -rs tests/system/kubernetes -m smoke)
 
+bookstore_command_test(NAME web_build_test LABELS fast COMMAND python3 tools/web_test.py)
+
 # Static checks.
 suite_test(NAME lint_format SUITE lint PACKAGES clang-format-16 COMMAND tools/lint.sh format)
 suite_test(NAME lint_tidy SUITE lint PACKAGES clang-tidy-16 SERIAL COMMAND tools/lint.sh tidy)
 suite_test(NAME lint_scripts SUITE lint PACKAGES shellcheck COMMAND tools/lint.sh scripts)
-suite_test(NAME lint_types SUITE lint COMMAND tools/lint.sh types)
+suite_test(NAME lint_web SUITE lint COMMAND tools/lint.sh web)
 suite_test(NAME lint_alerts SUITE lint COMMAND tools/promtool.sh test rules data/alerts_test.yml)
 suite_test(NAME lint_workflows SUITE lint COMMAND tools/lint.sh workflows)
 suite_test(NAME headers SUITE headers

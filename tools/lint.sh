@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: tools/lint.sh format|tidy|scripts|types|workflows
+# Usage: tools/lint.sh format|tidy|scripts|web|workflows
 # Runs one static check; `./bookstore test --suite lint` runs them all. Exits with 77 if the check
 # was skipped because an optional tool is missing.
 set -euo pipefail
@@ -52,10 +52,14 @@ lint_scripts() {
   git ls-files -z bookstore '*.sh' .ci deploy/debian/control | xargs -0 shellcheck -x
 }
 
-lint_types() {
-  require npm
-  npm --prefix tests/pages ci --no-audit --no-fund
-  npm --prefix tests/pages run --silent types
+lint_web() {
+  local ROOT=$PWD INSTALL=${BOOKSTORE_INSTALL:-no}
+  source tools/log.sh
+  source tools/packages.sh
+  source tools/web.sh
+  (lock_web; ensure_web_packages)
+  npm --prefix web run --silent typecheck
+  npm --prefix web test --silent
 }
 
 lint_workflows() {

@@ -44,14 +44,6 @@ libbenchmark-dev                        benchmarks
 ca-certificates                         verifies TLS certificates for downloads
 dpkg-dev                                unpacks pgvector's source package
 curl                                    fetches the embedding model
-esbuild                                 bundles the web pages
-node-react                              UI library of the web pages (does not install Node)
-node-react-dom                          React's DOM renderer
-python3-brotli                          compresses the web fonts and scripts
-fonts-inter-variable                    font for labels, prices and buttons
-fonts-vollkorn                          font for book titles
-fonts-arapey|fonts-vollkorn             serif display font for covers
-fonts-bebas-neue                        condensed display font for covers
 TABLE
 }
 

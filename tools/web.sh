@@ -1,73 +1,65 @@
 # shellcheck shell=bash
-# Builds the web pages (TypeScript and React) into build/web with the distribution's esbuild.
+# Builds the npm project in web/ into build/web (docs/adr/0125).
 
-# Rebuilds the pages if an input has changed, which takes a few seconds. build/web/routes.json maps
-# URL paths to the built files.
+# Rebuilds the pages if an input has changed, which takes a few seconds.
 build_web() (
-  local pages=$ROOT/build/web work=$ROOT/build/web-work
-  # Two shops of one checkout may start at the same time.
-  mkdir -p -- "$work"
-  exec 9<"$work"
-  flock --timeout 600 9 || die "another process is still building the web pages in $work"
-  needs_rebuild "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/common/validation/*.inc \
-    "$ROOT/src/common/money/money.cc" || return 0
+  lock_web
+  web_is_outdated || return 0
+  ensure_web_packages
   log "building the web pages"
-  rm -rf -- "$pages.part" "$work/tables"
-  mkdir -p -- "$work/tables"
-  subset_fonts "$work/fonts"
-  quietly "$ROOT/build/web.log" "generating the pages' lookup tables" /usr/bin/python3 "$ROOT/web/tables/make_tables.py" "$work/tables"
-  quietly "$ROOT/build/web.log" "preparing React" prepare_react_dom "$work/react-dom"
-  quietly "$ROOT/build/web.log" "bundling the pages" bundle_pages "$pages.part/assets" "$work"
-  quietly "$ROOT/build/web.log" "writing the pages" /usr/bin/python3 "$ROOT/web/publish.py" "$pages.part"
-  rm -rf -- "$pages"
-  mv -- "$pages.part" "$pages"
+  quietly "$ROOT/build/web.log" "building the web pages" node "$ROOT/web/scripts/build.js"
 )
 
-# needs_rebuild FILE PATH...: succeeds if FILE is missing or anything under the paths is newer.
-needs_rebuild() {
-  [[ ! -e $1 || -n $(find "${@:2}" -newer "$1" -print -quit) ]]
+# Holds a lock until the calling shell exits. Two shops of one checkout may start at the same time.
+lock_web() {
+  exec 9<"$ROOT/web"
+  flock --timeout 900 9 || die "another process is still building the web pages in $ROOT/web"
 }
 
-# Subsets the fonts. This takes five seconds, so it is repeated only when make_fonts.py changes.
-subset_fonts() {
-  needs_rebuild "$1/fonts.css" "$ROOT/web/shared/make_fonts.py" || return 0
-  local tools
-  tools=$(font_tools "${1%/*}/fonttools") || exit 1
-  PYTHONPATH=$tools quietly "$ROOT/build/fonts.log" "subsetting the fonts" /usr/bin/python3 "$ROOT/web/shared/make_fonts.py" "$1"
-  grep '^no ' "$ROOT/build/fonts.log" >&2 || true
+web_is_outdated() {
+  local built=$ROOT/build/web/routes.json
+  [[ ! -e $built || -n $(find "$ROOT/web" "$ROOT"/src/common/{validation/*.inc,money/money.cc} \
+    -name node_modules -prune -o -newer "$built" -print -quit) ]]
 }
 
-# Prints the Python path of fontTools. Installing its package would pull in twenty others that
-# subsetting does not need and take ten seconds, so it is unpacked instead.
-font_tools() {
-  local modules=usr/lib/python3/dist-packages
-  if [[ ! -d /$modules/fontTools && ! -d $1/$modules/fontTools ]]; then
-    mkdir -p -- "$1"
-    quietly "$ROOT/build/fonts.log" "fetching python3-fonttools" \
-      unpack_package python3-fonttools "$1"
-  fi
-  printf '%s\n' "$1/$modules"
+# Debian's packages conflict with other packages of Node.js, so they are only the fallback.
+ensure_node() {
+  local version
+  if ! command -v node >/dev/null || ! command -v npm >/dev/null; then need_tools nodejs npm; fi
+  version=$(node --version 2>/dev/null) || true
+  [[ $version =~ ^v([0-9]+) && ${BASH_REMATCH[1]} -ge 18 ]] ||
+    die "the web pages need Node.js 18 or later, but $(command -v node || echo node) is ${version:-not working}; put a newer one first on the PATH"
 }
 
-# prepare_react_dom FOLDER: writes a copy of Debian's react-dom with its literal constants at the top.
-# esbuild inlines only constants that precede all other statements, which saves 900 compressed bytes.
-prepare_react_dom() {
-  local package=/usr/share/nodejs/react-dom constant='^const [A-Za-z0-9_$]+ = (true|false|-?[0-9e]+);$' code
-  # Formatting the minified code puts each constant on one line.
-  code=$(esbuild "$package/cjs/react-dom.production.min.js" --minify-whitespace --legal-comments=inline |
-    esbuild --legal-comments=inline) || return
-  mkdir -p -- "$1"
-  cp -- "$package/client.js" "$1"
-  { echo '"use strict";'; grep -E "$constant" <<<"$code" || true; grep -vE "$constant" <<<"$code"; } >"$1/index.js"
+# Installs web/node_modules unless it was completely installed from the same lock file. The caller
+# holds lock_web.
+ensure_web_packages() {
+  local lock=$ROOT/web/package-lock.json stamp=$ROOT/web/node_modules/.installed-lock output=$ROOT/build/npm.log
+  ensure_node
+  [[ ! -e $stamp || $(<"$stamp") != "$(<"$lock")" ]] || return 0
+  log "downloading the web pages' npm packages (about 16 MB) into $ROOT/web/node_modules"
+  mkdir -p -- "$ROOT/build"
+  { rm -f -- "$stamp" && install_web_packages && cp -- "$lock" "$stamp"; } >"$output" 2>&1 </dev/null ||
+    die "the web pages' npm packages were not installed: $(npm_failure $? "$output"). The next run continues; the full output is in $output"
 }
 
-# bundle_pages FOLDER WORK: bundles into FOLDER, using Debian's React and the tables and fonts in
-# WORK.
-bundle_pages() {
-  NODE_PATH=$2:/usr/share/nodejs esbuild "shop=$ROOT/web/shop/main.tsx" "shop=$ROOT/web/shop/shop.css" "icon=$ROOT/web/shop/icon.svg" \
-    "console=$ROOT/web/console/main.tsx" "console=$ROOT/web/console/console.css" \
-    --bundle --splitting --format=esm --minify --jsx=automatic --target=es2020 --charset=utf8 \
-    --define:process.env.NODE_ENV='"production"' --loader:.woff2=file --loader:.svg=copy \
-    --entry-names='[name].[hash]' --chunk-names='[name].[hash]' --asset-names='[name].[hash]' \
-    --outdir="$1" --log-level=warning
+install_web_packages() (
+  cd -- "$ROOT/web" || exit
+  npm ci --ignore-scripts --include=dev --include=optional --no-audit --no-fund --no-update-notifier --loglevel=http \
+    --fetch-timeout=60000 --fetch-retry-mintimeout=1000 --fetch-retry-maxtimeout=3000 || exit
+  # npm can succeed after a failed download, for example of esbuild's program, which is an optional package.
+  npm ls --include=dev --all >/dev/null && node_modules/.bin/esbuild --version
+)
+
+# npm_failure STATUS LOG: prints the cause of a failed installation and what to do.
+npm_failure() {
+  case "$1 $(cat -- "$2" 2>/dev/null)" in
+    130\ * | 143\ * | *SIGINT* | *SIGTERM*) echo "npm was interrupted" ;;
+    *ENOSPC* | *"No space left"*) echo "the disk is full. Free 200 MB" ;;
+    *EINTEGRITY*) echo "a download does not match its hash. Check 'npm config get registry'" ;;
+    *EACCES* | *EROFS* | *"Permission denied"*) echo "a folder is not writable. Check web/node_modules and 'npm config get cache'" ;;
+    *EUSAGE*) echo "the lock file does not match package.json. Run 'npm install' in web/" ;;
+    *CERT* | *UNABLE_TO_VERIFY*) echo "the registry's certificate is not trusted. Set NODE_EXTRA_CA_CERTS" ;;
+    *) echo "the download failed. Check the network and 'npm config get registry'" ;;
+  esac
 }

@@ -22,12 +22,11 @@ list_libraries() {
     done
 }
 
-# These packages are compiled into the programs or bundled into the pages.
+# These packages are compiled into the programs. The pages include their own licences.
 copy_licences() {
   local file
   install -D -m 644 -t "$DOC" "$SOURCE/LICENSE" "$SOURCE/THIRD_PARTY.md"
-  for file in /usr/share/doc/{libboost1.*-dev,libcli11-dev,node-{react,react-dom,scheduler}}/copyright \
-    /usr/share/doc/fonts-{inter-variable,vollkorn,arapey,bebas-neue}/copyright; do
+  for file in /usr/share/doc/{libboost1.*-dev,libcli11-dev}/copyright; do
     [[ ! -e $file ]] || install -D -m 644 "$file" "$DOC/bundled/${file#/usr/share/doc/}"
   done
 }

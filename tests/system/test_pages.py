@@ -1,12 +1,7 @@
 """Runs the browser tests in tests/pages against a new platform."""
-import os
-import shutil
-import subprocess
-
 import pytest
-from conftest import ROOT, temporary_platform
-
-PAGES = ROOT / "tests" / "pages"
+from browser_tests import PAGES, needs_playwright, run_browser_tests
+from conftest import temporary_platform
 
 
 def pytest_generate_tests(metafunc):
@@ -20,13 +15,11 @@ def pytest_generate_tests(metafunc):
 
 @pytest.fixture(scope="module")
 def shop():
-    subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=PAGES, check=True)
     for platform in temporary_platform():
         platform.up("--fault-injection")
         yield platform
 
 
-@pytest.mark.skipif(not shutil.which("npm"), reason="the browser tests need Node.js")
+@needs_playwright
 def test_storefront_and_console_work_in_a_browser(shop, file):
-    environment = {"BOOKSTORE_URL": shop.url, "BOOKSTORE_TOKEN_FILE": str(shop.state / "admin.token")}
-    subprocess.run(["npm", "test", "--silent", "--", file], cwd=PAGES, env=os.environ | environment, check=True)
+    run_browser_tests(shop, file)

@@ -1,4 +1,4 @@
-// The types of the HTTP API. `npm run types` in tests/pages generates api_schema.d.ts from the orchestrator's
+// The types of the HTTP API. `npm run schema` generates api_schema.d.ts from the orchestrator's
 // schemas.json. The bundler drops type imports, so the build does not need that file.
 import type { components } from './api_schema';
 

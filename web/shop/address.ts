@@ -1,5 +1,5 @@
 // Per-country address forms for the checkout: field order, labels, and the fields that the server
-// requires. tables/make_tables.py generates the table.
+// requires. tables/make_tables.js generates the table.
 import table from 'tables/addresses.json';
 import { LOCALE, browserLocales } from '../shared/locale';
 import { t, type MessageKey } from './messages';

@@ -12,7 +12,7 @@ export type MessageKey = Exclude<keyof typeof englishFile, `static.${string}`>;
 type Message = string | Partial<Record<Intl.LDMLPluralRule, string>> & { other: string };
 
 // Languages other than English load on demand, so that they do not enlarge the shop's script. The
-// tables (tables/make_tables.py) have no keys: their texts are in the order of KEYS.
+// tables (tables/make_tables.js) have no keys: their texts are in the order of KEYS.
 export const LANGUAGES = {
   en: { name: 'English', load: async () => ({ default: english }) },
   de: { name: 'Deutsch', load: () => import('tables/messages/de.json') },

@@ -8,7 +8,7 @@ google-i18n-address 3.1.1 (data only; BSD-3-Clause). The server's rules have the
     pip download --no-deps google-i18n-address==3.1.1 && unzip -d i18n google_i18n_address-*.whl
     web/tables/make_address_forms.py i18n/i18naddress/data
 
-The server's rules define which fields are required; make_tables.py adds that at each build.
+The server's rules define which fields are required; make_tables.js adds that at each build.
 """
 import json
 import pathlib

@@ -1,4 +1,4 @@
-// Types of the JSON tables that make_tables.py generates at build time.
+// Types of the JSON tables that make_tables.js generates at build time.
 declare module 'tables/cards.json' {
   const ranges: [digits: number, from: number, to: number, brand: string][];
   export default ranges;

@@ -5,7 +5,7 @@ namespace {
 
 // Currency codes by number of decimal places, from ISO 4217 List One (SIX, 2025). Metals, funds,
 // units of account and currencies withdrawn since then (BGN, 2026) are excluded.
-// web/tables/make_tables.py parses these lists by name to generate the table for the web pages.
+// web/tables/make_tables.js parses these lists by name to generate the table for the web pages.
 constexpr std::string_view kNone =
     "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF";
 constexpr std::string_view kThree = "BHD IQD JOD KWD LYD OMR TND";

@@ -11,8 +11,7 @@ import pytest
 from conftest import ROOT, pinned_packages
 
 CLIENTS = pathlib.Path(__file__).parent / "clients"
-MODULES = ROOT / "tests" / "pages" / "node_modules"
-needs_node = pytest.mark.skipif(not shutil.which("npm"), reason="the TypeScript clients need Node.js")
+MODULES = ROOT / "web" / "node_modules"  # Installed when the pages are built.
 
 
 @pytest.fixture
@@ -42,17 +41,10 @@ def assert_places_an_order(run, shop, *program):
         assert json.load(response)["status"] in ("accepted", "executing", "completed")
 
 
-@pytest.fixture(scope="module")
-def node_modules():
-    if not (MODULES / "openapi-fetch").exists():
-        subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=MODULES.parent, check=True)
-    return MODULES
-
-
-def compile_typescript(run, folder, source, node_modules):
+def compile_typescript(run, folder, source):
     """Checks the types of a program and of the generated code, and bundles them as client.mjs."""
     shutil.copy(CLIENTS / source, folder / "client.ts")
-    (folder / "node_modules").symlink_to(node_modules)
+    (folder / "node_modules").symlink_to(MODULES)
     run("tsc", "--strict", "--noEmit", "--target", "es2022", "--module", "esnext", "--moduleResolution", "bundler",
         "--types", "react", "client.ts")
     run("esbuild", "client.ts", "--bundle", "--format=esm", "--outfile=client.mjs")
@@ -70,15 +62,13 @@ def test_openapi_generator_python_client_orders(run, shop):
     assert_places_an_order(run, shop, "python", CLIENTS / "generator_client.py")
 
 
-@needs_node
-def test_openapi_typescript_client_orders(run, shop, tmp_path, node_modules):
+def test_openapi_typescript_client_orders(run, shop, tmp_path):
     run("openapi-typescript", "openapi.json", "--output", "generated.d.ts")
-    compile_typescript(run, tmp_path, "fetch_client.ts", node_modules)
+    compile_typescript(run, tmp_path, "fetch_client.ts")
     assert_places_an_order(run, shop, "node", "client.mjs")
 
 
-@needs_node
-def test_openapi_generator_typescript_client_orders(run, shop, tmp_path, node_modules):
+def test_openapi_generator_typescript_client_orders(run, shop, tmp_path):
     run("openapi-generator-cli", "generate", "-i", "openapi.json", "-g", "typescript-fetch", "-o", "generated")
-    compile_typescript(run, tmp_path, "generator_client.ts", node_modules)
+    compile_typescript(run, tmp_path, "generator_client.ts")
     assert_places_an_order(run, shop, "node", "client.mjs")

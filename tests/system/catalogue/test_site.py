@@ -1,20 +1,18 @@
 """Tests a named shop below a sub-path behind nginx, and the sitemap of a large catalogue."""
 import json
-import os
 import re
-import shutil
 import subprocess
 import sys
 from xml.etree import ElementTree
 
 import pytest
+from browser_tests import needs_playwright, run_browser_tests
 from conftest import ROOT, bookstore_command, temporary_platform
 
 sys.path.append(str(ROOT / "tests" / "system" / "security"))
 from nginx_proxy import running_proxy  # noqa: E402
 from shop_client import admin_token, request, sql  # noqa: E402
 
-PAGES = ROOT / "tests" / "pages"
 NAME = 'Quill & "Söhne"'
 PUBLIC_URL = "https://example.com/shop"
 
@@ -63,13 +61,9 @@ def test_commands_give_the_same_results_through_the_proxy_as_locally(shop, proxy
     assert "completed" in bookstore("demo", "--smoke", *remote)
 
 
-@pytest.mark.skipif(not shutil.which("npm"), reason="the browser tests need Node.js")
+@needs_playwright
 def test_shop_and_console_work_in_a_browser_below_the_sub_path(shop, proxy):
-    if not (PAGES / "node_modules").exists():
-        subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=PAGES, check=True)
-    environment = {"BOOKSTORE_URL": f"https://localhost:{proxy.port}/shop", "BOOKSTORE_SHOP_NAME": NAME,
-                   "BOOKSTORE_TOKEN_FILE": str(shop.state / "admin.token")}
-    subprocess.run(["npm", "test", "--silent", "--", "site.test.js"], cwd=PAGES, env=os.environ | environment, check=True)
+    run_browser_tests(shop, "site.test.js", BOOKSTORE_URL=f"https://localhost:{proxy.port}/shop", BOOKSTORE_SHOP_NAME=NAME)
 
 
 def locations(shop, url):

@@ -78,7 +78,8 @@ def test_packages_have_a_status_record_and_a_licence(files):
     assert {"libc6", "libpq5", "libjemalloc2", "ca-certificates"} <= packages
     assert b"ID=debian" in files.extractfile("etc/os-release").read()
     licences = {f"usr/share/doc/{package}/copyright" for package in packages}
-    licences |= {f"usr/share/doc/bookstore/{name}" for name in ("LICENSE", "THIRD_PARTY.md", "bundled/node-react/copyright")}
+    licences |= {f"usr/share/doc/bookstore/{name}" for name in ("LICENSE", "THIRD_PARTY.md", "bundled/libcli11-dev/copyright")}
+    licences |= {f"usr/share/bookstore/web/licences/{name}/LICENSE" for name in ("fonts", "react", "react-dom", "scheduler")}
     assert licences <= set(files.getnames())
 
 

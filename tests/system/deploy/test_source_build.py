@@ -14,7 +14,8 @@ REVISION = "source-build"
 
 
 def build(tag, *options):
-    images.build(tag, f"--build-arg=REVISION={REVISION}", "--build-arg=HF_ENDPOINT", *options)
+    images.build(tag, f"--build-arg=REVISION={REVISION}", "--build-arg=HF_ENDPOINT", "--build-arg=NPM_CONFIG_REGISTRY",
+                 *options)
     return tag
 
 

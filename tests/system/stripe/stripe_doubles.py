@@ -13,6 +13,7 @@ import tempfile
 import urllib.parse
 
 import pytest
+from browser_tests import node_runs_playwright
 from conftest import ROOT
 from security.shop_client import wait_for
 
@@ -70,8 +71,8 @@ def _build_stripe_mock(folder):
 
 
 def path_with_npm():
-    """Returns a PATH that has npm, and installs Node.js if the current one has none."""
-    if shutil.which("npm"):
+    """Returns a PATH that has npm, and installs Node.js if the current one has none that runs Playwright."""
+    if node_runs_playwright():
         return os.environ["PATH"]
     return f"{_installed('node', NODE, lambda folder: _conda(folder, NODE)) / 'bin'}:{os.environ['PATH']}"
 

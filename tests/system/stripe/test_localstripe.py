@@ -1,16 +1,12 @@
 """Challenges (3-D Secure) and signed webhooks against localstripe."""
 import concurrent.futures
-import os
 import re
-import subprocess
 
 import pytest
-from conftest import ROOT
+from browser_tests import PAGES, run_browser_tests
 from security.shop_client import request, wait_for
 from stripe_doubles import localstripe, path_with_npm
 from stripe_shop import CHALLENGED, TIMEOUT_SECONDS, WEBHOOK_SECRET, stripe_shop
-
-PAGES = ROOT / "tests" / "pages"
 
 
 @pytest.fixture(scope="module")
@@ -82,8 +78,4 @@ def test_only_the_shops_pages_allow_stripe(shop):
 
 def test_challenge_is_passed_failed_and_abandoned_in_a_browser(shop, monkeypatch):
     monkeypatch.setenv("PATH", path_with_npm())
-    subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=PAGES, check=True)
-    environment = {"BOOKSTORE_URL": shop.platform.url, "BOOKSTORE_TOKEN_FILE": str(shop.platform.state / "admin.token"),
-                   "STRIPE_DOUBLE_URL": shop.stripe.url}
-    subprocess.run(["npm", "test", "--silent", "--", *(path.name for path in PAGES.glob("stripe_*.js"))],
-                   cwd=PAGES, env=os.environ | environment, check=True)
+    run_browser_tests(shop.platform, *(path.name for path in PAGES.glob("stripe_*.js")), STRIPE_DOUBLE_URL=shop.stripe.url)

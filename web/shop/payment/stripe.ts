@@ -4,7 +4,7 @@ import type { Stripe, StripeElementLocale } from '@stripe/stripe-js';
 import type { Money } from '../../shared/money';
 import type { Billing, CardElement } from './method';
 
-// The release must match the API version of the payment service and the types in tests/pages/package.json.
+// The release must match the API version of the payment service and the types in package.json.
 const SCRIPT_URL = 'https://js.stripe.com/dahlia/stripe.js';
 const LOAD_TIMEOUT_MS = 20_000;
 

@@ -1,12 +1,10 @@
-// Checks the import graph of web/, including type-only and dynamic imports. Needs no browser.
+// Checks the import graph of web/, including type-only and dynamic imports.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import test from 'node:test';
-import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
-
-const WEB = fileURLToPath(new URL('../../web', import.meta.url));
+import { WEB } from '../scripts/options.js';
 
 // Returns the modules that `file` imports by a relative path.
 function importsOf(file) {
@@ -38,7 +36,7 @@ test('findCycles reports a cycle but not a shared dependency', () => {
 });
 
 test('web/ has no import cycle', () => {
-  const files = ts.sys.readDirectory(WEB, ['.ts', '.tsx']);
+  const files = ts.sys.readDirectory(WEB, ['.ts', '.tsx'], ['node_modules']);
   assert.ok(files.flatMap(importsOf).length > 0, 'found no imports');
   assert.deepEqual(findCycles(files, importsOf).map((cycle) => cycle.map((file) => relative(WEB, file)).join(' → ')), []);
 });

@@ -1,26 +1,12 @@
-// Checks that web/shared/money.ts formats the exact amount in every accepted currency. Needs no browser.
+// Checks that web/shared/money.ts formats the exact amount in every accepted currency.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, test } from 'node:test';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import test from 'node:test';
+import { load } from './load.js';
 
-const web = (path) => fileURLToPath(new URL(`../../web/${path}`, import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'money-'));
-after(() => rmSync(folder, { recursive: true }));
-mkdirSync(join(folder, 'tables'));
-execFileSync('python3', [web('tables/make_tables.py'), join(folder, 'tables')]);
-const DECIMALS = JSON.parse(readFileSync(join(folder, 'tables/currencies.json'), 'utf8'));
+const { default: DECIMALS } = await load('tables/currencies.json');
 
 // Loads the module as a browser with this preferred language would.
-function load(language) {
-  const file = join(folder, `${language}.mjs`);
-  execFileSync('esbuild', [web('shared/money.ts'), '--bundle', '--format=esm', `--define:navigator.languages=["${language}"]`,
-    `--outfile=${file}`, '--log-level=warning'], { env: { ...process.env, NODE_PATH: folder } });
-  return import(pathToFileURL(file));
-}
+const loadMoney = (language) => load('shared/money.ts', { 'navigator.languages': JSON.stringify([language]) });
 
 const numberIn = (text) => /\d(.*\d)?/.exec(text)[0];
 
@@ -30,7 +16,7 @@ test('the currency table has the ISO 4217 decimals', () => {
 });
 
 test('every accepted currency is formatted with its exact amount', async () => {
-  const { money, plain, shortMoney } = await load('en-US');
+  const { money, plain, shortMoney } = await loadMoney('en-US');
   const expected = { 0: '1,234,567', 2: '12,345.67', 3: '1,234.567' };
   for (const [currency, decimals] of Object.entries(DECIMALS)) {
     const amount = { currency, minor: 1_234_567 };
@@ -44,7 +30,7 @@ test('every accepted currency is formatted with its exact amount', async () => {
 test('no locale rounds an amount or drops digits', async () => {
   const digitsOf = (text) => Number(text.replace(/\D/g, ''));
   for (const language of ['hu-HU', 'de-DE', 'de-CH', 'hi-IN', 'ja-JP']) {
-    const { money, shortMoney } = await load(language);
+    const { money, shortMoney } = await loadMoney(language);
     for (const [currency, decimals] of Object.entries(DECIMALS)) {
       for (const minor of [1, 499_050, 989_999_999_901]) assert.equal(digitsOf(money({ currency, minor })), minor, `${currency} in ${language}`);
       assert.equal(digitsOf(shortMoney({ currency, minor: 100_000 * 10 ** decimals })), 100_000, `${currency} in ${language}`);

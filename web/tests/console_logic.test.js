@@ -1,18 +1,13 @@
-// Unit tests of the console's logic: causality, health summary and recent events. Needs no browser.
+// Unit tests of the console's logic: causality, health summary and recent events.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, test } from 'node:test';
-import { pathToFileURL } from 'node:url';
+import test from 'node:test';
+import { load } from './load.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'console-'));
-after(() => rmSync(folder, { recursive: true }));
-const names = ['causality', 'health_summary', 'state', 'reduce', 'updates'];
-execFileSync('esbuild', [...names.map((name) => new URL(`../../web/console/${name}.ts`, import.meta.url).pathname),
-  '--bundle', '--format=esm', '--out-extension:.js=.mjs', `--outdir=${folder}`, '--log-level=warning']);
-const [{ layout, relation }, { summarizeHealth }, { INITIAL_STATE }, { reduce }, { describeUpdate }] = await Promise.all(names.map((name) => import(pathToFileURL(join(folder, `${name}.mjs`)))));
+const { layout, relation } = await load('console/causality.ts');
+const { summarizeHealth } = await load('console/health_summary.ts');
+const { INITIAL_STATE } = await load('console/state.ts');
+const { reduce } = await load('console/reduce.ts');
+const { describeUpdate } = await load('console/updates.ts');
 
 // ---- Causality ----
 

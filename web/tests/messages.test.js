@@ -1,4 +1,4 @@
-// Checks the shop's message files against each other and against the source. Needs no browser.
+// Checks the shop's message files against each other and against the source.
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -6,7 +6,7 @@ import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
-const SHOP = fileURLToPath(new URL('../../web/shop', import.meta.url));
+const SHOP = fileURLToPath(new URL('../shop', import.meta.url));
 const read = (path) => JSON.parse(readFileSync(`${SHOP}/${path}`, 'utf8'));
 const english = read('messages/en.json');
 

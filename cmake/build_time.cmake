@@ -37,6 +37,11 @@ if(BOOKSTORE_UNITY AND NOT BOOKSTORE_DIST AND CMAKE_CXX_COMPILER_ID STREQUAL "GN
   # By default, GCC starts to collect garbage at 128 MB, which a precompiled header alone exceeds.
   add_compile_options(--param=ggc-min-heapsize=786432)
   bookstore_precompile(cpu_bound)
+  # The header that generated code includes for map fields.
+  set(map_field <google/protobuf/map_field.h>)
+  if(Protobuf_VERSION VERSION_LESS 4)
+    set(map_field <google/protobuf/map_field_inl.h>)
+  endif()
   bookstore_precompile(io_bound <boost/json/value.hpp> <google/protobuf/descriptor.pb.h>
-                       <google/protobuf/map_field_inl.h> <google/protobuf/message.h>)
+                       ${map_field} <google/protobuf/message.h>)
 endif()

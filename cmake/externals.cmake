@@ -26,15 +26,26 @@ find_library(DNNL_LIBRARY dnnl REQUIRED)
 find_library(LBFGS_LIBRARY lbfgs REQUIRED)
 find_library(EXPAT_LIBRARY expat REQUIRED)
 find_library(GUMBO_LIBRARY gumbo REQUIRED)
-find_library(CMARK_LIBRARY cmark REQUIRED)
+find_library(CMARK_LIBRARY NAMES cmark cmark-gfm REQUIRED)
 find_library(ZIP_LIBRARY zip REQUIRED)
 find_path(SENTENCEPIECE_INCLUDE sentencepiece_processor.h REQUIRED)
 find_path(MUSTACHE_INCLUDE kainjow/mustache.hpp REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck)
-# Sanitizers provide their own allocator.
+# Sanitizers provide their own allocator, and the conda-forge toolchain uses glibc's (docs/adr/0124).
 if(NOT BOOKSTORE_SANITIZE)
-  find_library(JEMALLOC_LIBRARY jemalloc REQUIRED)
+  find_library(JEMALLOC_LIBRARY jemalloc)
 endif()
+if(NOT JEMALLOC_LIBRARY)
+  set(JEMALLOC_LIBRARY "")
+endif()
+
+# Without NDEBUG, newer Abseil headers call functions that its release builds lack. Our own CHECKs
+# do not depend on this macro.
+if(absl_VERSION VERSION_GREATER_EQUAL 20240116)
+  add_compile_definitions(NDEBUG)
+endif()
+# GCC ignores a precompiled header in a target that defines a macro which the header tested.
+add_compile_definitions($<TARGET_PROPERTY:protobuf::libprotobuf,INTERFACE_COMPILE_DEFINITIONS>)
 
 function(bookstore_external name owners)
   set_property(GLOBAL PROPERTY bookstore_external_${name} "${ARGN}")

@@ -30,6 +30,14 @@ function(bookstore_command_test)
   file(APPEND "${BOOKSTORE_TEST_MANIFEST}" "${row}")
 endfunction()
 
+set(BOOKSTORE_TEST_OPTIONS -O0 -fpch-preprocess)
+# Except on Debian, glibc warns that _FORTIFY_SOURCE has no effect without optimisation.
+try_compile(accepts_fortify SOURCE_FROM_CONTENT fortify.cc "#include <cstdio>\nint main() {}\n"
+  COMPILE_DEFINITIONS -O0 -D_FORTIFY_SOURCE=3 -Werror NO_CACHE)
+if(NOT accepts_fortify)
+  list(APPEND BOOKSTORE_TEST_OPTIONS -Wp,-U_FORTIFY_SOURCE)
+endif()
+
 # Precompiles the headers that nearly every test includes. The dev preset does not use them, so that
 # it reports missing includes.
 if(BOOKSTORE_UNITY)
@@ -37,7 +45,7 @@ if(BOOKSTORE_UNITY)
   add_library(test_headers OBJECT "${CMAKE_BINARY_DIR}/test_headers.cc")
   target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)
   set_target_properties(test_headers PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-  target_compile_options(test_headers PRIVATE -fPIE -O0 -fpch-preprocess)  # must match the tests
+  target_compile_options(test_headers PRIVATE -fPIE ${BOOKSTORE_TEST_OPTIONS})  # must match the tests
   target_precompile_headers(test_headers PRIVATE ${BOOKSTORE_COMMON_HEADERS}
     <google/protobuf/descriptor.pb.h> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
 endif()
@@ -77,7 +85,7 @@ function(bookstore_test)
   # Test code takes longer to compile than to run, so it is not optimized.
   if(BOOKSTORE_UNITY)
     set_target_properties(${TEST_NAME} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
-    target_compile_options(${TEST_NAME} PRIVATE -O0 -fpch-preprocess)
+    target_compile_options(${TEST_NAME} PRIVATE ${BOOKSTORE_TEST_OPTIONS})
     target_precompile_headers(${TEST_NAME} REUSE_FROM test_headers)
   endif()
   set(serial "")

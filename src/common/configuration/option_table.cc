@@ -421,6 +421,8 @@ constexpr std::string_view kOtherVariables[] = {
     "BACKUP_REPOSITORY",
     // Compose files
     "IMAGE", "POSTGRES_IMAGE", "PUBLISH", "SETTINGS_FOLDER", "STRIPE_FOLDER",
+    // The toolchain
+    "MUSTACHE_SOURCE", "PGVECTOR_SOURCE", "TOOLCHAIN", "TOOLCHAIN_DIR",
     // Build and tests
     "CRASH_FOLDER", "CRASH_ONLY", "FUZZ_SECONDS", "GOLDEN", "HISTORIES", "INSTALL", "LINT_BASE",
     "MODEL_DIR", "OUTAGE_ORDERS", "RAFT_CONFORMANCE", "REVISION", "REWRITE_DOCS",

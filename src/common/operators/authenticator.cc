@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -86,7 +85,7 @@ std::optional<Identity> Authenticator::verify_cookie(std::string_view cookie,
   if (fields.size() != 4 || !absl::SimpleAtoi(fields[2], &session_expires_ms) ||
       !absl::SimpleAtoi(fields[3], &cookie_expires_ms) || cookie_expires_ms <= now_ms)
     return std::nullopt;
-  auto token = active_token(absl::HexStringToBytes(fields[0]), now_ms);
+  auto token = active_token(base::from_hex(fields[0]), now_ms);
   const std::lock_guard lock(mutex_);
   if (!token || ended_sessions_.contains(fields[1])) return std::nullopt;
   return Identity{*std::move(token), Session{fields[1], session_expires_ms}};

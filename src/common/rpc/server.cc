@@ -60,6 +60,7 @@ void set_connection_timeouts(grpc::ServerBuilder& builder) {
   builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, kServerHandshakeMs);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, kServerKeepaliveIntervalMs);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kServerKeepaliveTimeoutMs);
+  builder.AddChannelArgument(kPingTimeoutArgument, kServerKeepaliveTimeoutMs);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   // Accept any rate of pings instead of closing the connection with `too_many_pings`.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
@@ -373,7 +374,7 @@ class Server::Impl {
       const auto* service =
           google::protobuf::DescriptorPool::generated_pool()->FindServiceByName(name);
       for (int i = 0; i < service->method_count(); ++i) {
-        BOOKSTORE_CHECK(methods.contains(service->method(i)->name()), name, ".",
+        BOOKSTORE_CHECK(methods.contains(std::string(service->method(i)->name())), name, ".",
                         service->method(i)->name(), " has no handler");
       }
     }

@@ -5,6 +5,7 @@
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_credentials_options.h>
+#include <grpcpp/version_info.h>
 
 #include <cstdlib>
 #include <mutex>
@@ -13,6 +14,10 @@
 #include "absl/synchronization/mutex.h"
 #include "base/ip_address.h"
 #include "base/status.h"
+
+#if GRPC_CPP_VERSION_MINOR >= 65
+#include "absl/log/globals.h"
+#endif
 
 namespace bookstore::rpc {
 namespace {
@@ -30,11 +35,38 @@ bool on_this_machine(std::string_view address) {
                 *ip == base::IpAddress::parse("::1"));
 }
 
-template <class Options>
-Options with_files(Options options) {
+using grpc::experimental::TlsChannelCredentialsOptions;
+using grpc::experimental::TlsCredentialsOptions;
+using grpc::experimental::TlsServerCredentialsOptions;
+using Provider = std::shared_ptr<grpc::experimental::CertificateProviderInterface>;
+
+#if GRPC_CPP_VERSION_MINOR >= 80
+TlsServerCredentialsOptions server_options(const Provider& provider) {
+  return *TlsServerCredentialsOptions::Create(provider);  // Fails only for a null provider.
+}
+
+void use_provider(const Provider& provider, TlsCredentialsOptions& options) {
+  options.set_root_certificate_provider(provider);
+  options.set_identity_certificate_provider(provider);
+}
+#else
+TlsServerCredentialsOptions server_options(const Provider& provider) {
+  return TlsServerCredentialsOptions(provider);
+}
+
+void use_provider(const Provider& provider, TlsCredentialsOptions& options) {
+  options.set_certificate_provider(provider);
   options.watch_root_certs();
   options.watch_identity_key_cert_pairs();
-  return options;
+}
+#endif
+
+void discard_grpc_log() {
+#if GRPC_CPP_VERSION_MINOR >= 65
+  absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);
+#else
+  gpr_set_log_function([](gpr_log_func_args*) {});
+#endif
 }
 
 std::mutex process_mutex;  // Guards process_transport().
@@ -52,15 +84,14 @@ Transport::Transport(Plaintext plaintext, std::string sockets)
     : plaintext_(plaintext), sockets_(std::move(sockets)) {}
 
 Transport::Transport(const Files& files) {
-  using grpc::experimental::TlsChannelCredentialsOptions;
-  using grpc::experimental::TlsServerCredentialsOptions;
   const auto provider = std::make_shared<grpc::experimental::FileWatcherCertificateProvider>(
       files.key, files.certificate, files.authorities, kReloadIntervalSeconds);
-  TlsServerCredentialsOptions serving = with_files(TlsServerCredentialsOptions(provider));
+  TlsServerCredentialsOptions serving = server_options(provider);
+  use_provider(provider, serving);
   serving.set_cert_request_type(GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY);
   server_ = grpc::experimental::TlsServerCredentials(serving);
-  TlsChannelCredentialsOptions calling = with_files(TlsChannelCredentialsOptions());
-  calling.set_certificate_provider(provider);
+  TlsChannelCredentialsOptions calling;
+  use_provider(provider, calling);
   channel_ = grpc::experimental::TlsCredentials(calling);
 }
 
@@ -105,7 +136,7 @@ void silence_grpc_log() {
     // Debian builds absl with deadlock detection enabled. On gRPC's internal locks it costs 2% of a
     // checkout's total CPU time.
     absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
-    if (std::getenv("GRPC_VERBOSITY") == nullptr) gpr_set_log_function([](gpr_log_func_args*) {});
+    if (std::getenv("GRPC_VERBOSITY") == nullptr) discard_grpc_log();
     return true;
   }();
   (void)done;

@@ -91,7 +91,9 @@ grpc::ByteBuffer to_buffer(const google::protobuf::MessageLite& message) {
   const size_t size = message.ByteSizeLong();
   void* bytes = std::malloc(std::max<size_t>(size, 1));
   BOOKSTORE_CHECK(bytes != nullptr, "no memory for a message of ", size, " bytes");
-  message.SerializeWithCachedSizesToArray(static_cast<uint8_t*>(bytes));
+  auto* const start = static_cast<uint8_t*>(bytes);
+  const uint8_t* const end = message.SerializeWithCachedSizesToArray(start);
+  BOOKSTORE_CHECK(end == start + size, "the message changed while it was serialised");
   const grpc::Slice slice(bytes, size, zero_and_free);
   return grpc::ByteBuffer(&slice, 1);
 }

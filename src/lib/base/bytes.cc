@@ -2,6 +2,8 @@
 
 #include <xxhash.h>
 
+#include <charconv>
+
 namespace bookstore::base {
 
 void ByteWriter::u32(uint32_t value) {
@@ -83,6 +85,18 @@ std::string_view ByteReader::raw(size_t size) {
 
 uint64_t hash64(std::string_view bytes, uint64_t seed) {
   return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
+}
+
+std::string from_hex(std::string_view hex) {
+  if (hex.size() % 2 != 0) return "";
+  std::string bytes(hex.size() / 2, '\0');
+  for (size_t i = 0; i < bytes.size(); ++i) {
+    const char* const digits = &hex[2 * i];
+    uint8_t value = 0;
+    if (std::from_chars(digits, digits + 2, value, 16).ptr != digits + 2) return "";
+    bytes[i] = static_cast<char>(value);
+  }
+  return bytes;
 }
 
 std::string to_hex(std::string_view bytes) {

@@ -61,5 +61,7 @@ uint64_t hash64(std::string_view bytes, uint64_t seed = 0);
 
 // Returns two lowercase hex digits per byte.
 std::string to_hex(std::string_view bytes);
+// The inverse of to_hex(), for either letter case. Returns "" if `hex` is malformed.
+std::string from_hex(std::string_view hex);
 
 }  // namespace bookstore::base

@@ -7,6 +7,15 @@
 namespace bookstore::base {
 namespace {
 
+TEST(Hex, DecodesEveryByteAndRejectsMalformedText) {
+  std::string bytes;
+  for (int value = 0; value < 256; ++value) bytes += static_cast<char>(value);
+  EXPECT_EQ(from_hex(to_hex(bytes)), bytes);
+  EXPECT_EQ(from_hex("4A4b"), "JK");
+  for (const char* text : {"414", "414g", "41-1", "41 1", "0x41"})
+    EXPECT_EQ(from_hex(text), "") << text;
+}
+
 TEST(Bytes, ValuesRoundTrip) {
   SeededRandom random(7);
   for (int round = 0; round < 1000; ++round) {

@@ -2,14 +2,14 @@
 
 #include <gtest/gtest.h>
 
-#include "absl/strings/escaping.h"
+#include "base/bytes.h"
 
 namespace bookstore::crypto {
 namespace {
 
 // Test case 14 of McGrew and Viega, "The Galois/Counter Mode of Operation".
 TEST(Aead, DecryptsTheGcmVector) {
-  const std::string encrypted = absl::HexStringToBytes(
+  const std::string encrypted = base::from_hex(
       "000000000000000000000000cea7403d4d606b6e074ec5d3baf39d18d0d1c8a799996bf0265b98b5d48ab919");
   EXPECT_EQ(aead_decrypt(Secret(std::string(32, '\0')), encrypted).value().reveal(),
             std::string(16, '\0'));

@@ -1,6 +1,6 @@
 #include <algorithm>
+#include <boost/container/pmr/memory_resource.hpp>
 #include <boost/json/basic_parser_impl.hpp>
-#include <boost/json/memory_resource.hpp>
 #include <boost/json/value_stack.hpp>
 #include <charconv>
 #include <cmath>
@@ -18,11 +18,13 @@ namespace bookstore::json {
 namespace {
 
 namespace bj = boost::json;
+using boost::container::pmr::memory_resource;
+using boost::system::error_code;
 
 constexpr int64_t kMaxExactInteger = int64_t{1} << 53;
 
 // A heap memory resource that zeroes memory before freeing it.
-class WipingResource final : public bj::memory_resource {
+class WipingResource final : public memory_resource {
   // Ignores the alignment, because Boost.JSON passes different values when it allocates and frees a
   // key. No part of a document needs more than the default alignment of operator new.
   void* do_allocate(std::size_t bytes, std::size_t alignment) override {
@@ -33,9 +35,7 @@ class WipingResource final : public bj::memory_resource {
     explicit_bzero(memory, bytes);
     ::operator delete(memory);
   }
-  bool do_is_equal(const bj::memory_resource& other) const noexcept override {
-    return this == &other;
-  }
+  bool do_is_equal(const memory_resource& other) const noexcept override { return this == &other; }
 };
 
 // The resource is never destroyed, because values may outlive main().
@@ -61,28 +61,28 @@ class StrictHandler {
   bj::value release() { return stack_.release(); }
   std::string_view error_message() const { return error_message_; }
 
-  bool on_document_begin(bj::error_code&) { return true; }
-  bool on_document_end(bj::error_code&) { return true; }
-  bool on_array_begin(bj::error_code&) { return true; }
-  bool on_array_end(std::size_t size, bj::error_code&) {
+  bool on_document_begin(error_code&) { return true; }
+  bool on_document_end(error_code&) { return true; }
+  bool on_array_begin(error_code&) { return true; }
+  bool on_array_end(std::size_t size, error_code&) {
     stack_.push_array(size);
     return true;
   }
-  bool on_object_begin(bj::error_code&) {
+  bool on_object_begin(error_code&) {
     keys_.emplace_back();
     return true;
   }
-  bool on_object_end(std::size_t size, bj::error_code&) {
+  bool on_object_end(std::size_t size, error_code&) {
     keys_.pop_back();
     stack_.push_object(size);
     return true;
   }
-  bool on_key_part(bj::string_view part, std::size_t, bj::error_code&) {
+  bool on_key_part(bj::string_view part, std::size_t, error_code&) {
     key_.append(part.data(), part.size());
     stack_.push_chars(part);
     return true;
   }
-  bool on_key(bj::string_view part, std::size_t, bj::error_code& error) {
+  bool on_key(bj::string_view part, std::size_t, error_code& error) {
     key_.append(part.data(), part.size());
     const bool added = keys_.back().insert(std::move(key_)).second;
     key_.clear();
@@ -90,19 +90,19 @@ class StrictHandler {
     stack_.push_key(part);
     return true;
   }
-  bool on_string_part(bj::string_view part, std::size_t, bj::error_code&) {
+  bool on_string_part(bj::string_view part, std::size_t, error_code&) {
     stack_.push_chars(part);
     return true;
   }
-  bool on_string(bj::string_view part, std::size_t, bj::error_code&) {
+  bool on_string(bj::string_view part, std::size_t, error_code&) {
     stack_.push_string(part);
     return true;
   }
-  bool on_number_part(bj::string_view part, bj::error_code&) {
+  bool on_number_part(bj::string_view part, error_code&) {
     number_.append(part.data(), part.size());
     return true;
   }
-  bool on_int64(int64_t number, bj::string_view, bj::error_code& error) {
+  bool on_int64(int64_t number, bj::string_view, error_code& error) {
     wipe(number_);
     if (number > kMaxExactInteger || number < -kMaxExactInteger) {
       return on_large_number(static_cast<double>(number), error);
@@ -110,12 +110,12 @@ class StrictHandler {
     stack_.push_int64(number);
     return true;
   }
-  bool on_uint64(uint64_t number, bj::string_view, bj::error_code& error) {
+  bool on_uint64(uint64_t number, bj::string_view, error_code& error) {
     wipe(number_);
     return on_large_number(static_cast<double>(number),
                            error);  // Called only for values above INT64_MAX.
   }
-  bool on_double(double number, bj::string_view part, bj::error_code& error) {
+  bool on_double(double number, bj::string_view part, error_code& error) {
     if (!std::isfinite(number)) return reject(kNumberTooLarge, error);
     // Parse the number again with std::from_chars. Boost.JSON's conversion can be wrong in the last
     // bits, which would break round trips. On underflow, its result of zero is kept.
@@ -131,26 +131,26 @@ class StrictHandler {
     }
     return true;
   }
-  bool on_bool(bool value, bj::error_code&) {
+  bool on_bool(bool value, error_code&) {
     stack_.push_bool(value);
     return true;
   }
-  bool on_null(bj::error_code&) {
+  bool on_null(error_code&) {
     stack_.push_null();
     return true;
   }
-  bool on_comment_part(bj::string_view, bj::error_code&) { return true; }
-  bool on_comment(bj::string_view, bj::error_code&) { return true; }
+  bool on_comment_part(bj::string_view, error_code&) { return true; }
+  bool on_comment(bj::string_view, error_code&) { return true; }
 
  private:
   static constexpr std::string_view kNumberTooLarge = "number beyond 2^53";
 
-  bool on_large_number(double number, bj::error_code& error) {
+  bool on_large_number(double number, error_code& error) {
     if (!round_large_numbers_) return reject(kNumberTooLarge, error);
     stack_.push_double(number);
     return true;
   }
-  bool reject(std::string_view message, bj::error_code& error) {
+  bool reject(std::string_view message, error_code& error) {
     error_message_ = message;
     error = bj::error::syntax;
     return false;
@@ -173,7 +173,7 @@ absl::StatusOr<Value> parse(std::string_view text, const Limits& limits) {
   bj::parse_options options;
   options.max_depth = limits.max_depth;
   bj::basic_parser<StrictHandler> parser(options, limits.round_large_numbers);
-  bj::error_code error;
+  error_code error;
   const std::size_t read = parser.write_some(/*more=*/false, text.data(), text.size(), error);
   if (!error && read < text.size()) error = bj::error::extra_data;
   if (!error) return parser.handler().release();

@@ -1,6 +1,11 @@
 #include "markup/markdown.h"
 
+// conda-forge has only GitHub's fork, which implements CommonMark unless extensions are attached.
+#if __has_include(<cmark.h>)
 #include <cmark.h>
+#else
+#include <cmark-gfm.h>
+#endif
 
 #include <cstdlib>
 #include <memory>
@@ -9,6 +14,17 @@
 #include "base/text/utf8.h"
 
 namespace bookstore::markup {
+namespace {
+
+char* render_html(cmark_node* document) {
+#ifdef CMARK_GFM_VERSION
+  return cmark_render_html(document, CMARK_OPT_DEFAULT, /*extensions=*/nullptr);
+#else
+  return cmark_render_html(document, CMARK_OPT_DEFAULT);
+#endif
+}
+
+}  // namespace
 
 absl::StatusOr<std::string> markdown_to_html(std::string_view markdown) {
   int line = 1;
@@ -32,8 +48,7 @@ absl::StatusOr<std::string> markdown_to_html(std::string_view markdown) {
                        ": HTML is not allowed; use Markdown, and write \\< for the character <"));
     }
   }
-  const std::unique_ptr<char, void (*)(void*)> html(
-      cmark_render_html(document.get(), CMARK_OPT_DEFAULT), std::free);
+  const std::unique_ptr<char, void (*)(void*)> html(render_html(document.get()), std::free);
   return std::string(html.get());
 }
 

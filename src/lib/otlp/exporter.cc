@@ -8,9 +8,9 @@
 #include <iterator>
 #include <vector>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "base/backoff.h"
+#include "base/bytes.h"
 #include "base/status.h"
 #include "bookstore/otlp/v1/otlp.pb.h"
 #include "telemetry/log.h"
@@ -65,9 +65,9 @@ void write_attribute(std::string_view key, const telemetry::SpanData::Value& val
 }
 
 void write_span(const telemetry::SpanData& span, v1::Span& to) {
-  to.set_trace_id(absl::HexStringToBytes(telemetry::trace_id(span.traceparent)));
-  to.set_span_id(absl::HexStringToBytes(telemetry::span_id(span.traceparent)));
-  to.set_parent_span_id(absl::HexStringToBytes(span.parent_span_id));
+  to.set_trace_id(base::from_hex(telemetry::trace_id(span.traceparent)));
+  to.set_span_id(base::from_hex(telemetry::span_id(span.traceparent)));
+  to.set_parent_span_id(base::from_hex(span.parent_span_id));
   to.set_name(span.name);
   to.set_kind(static_cast<int32_t>(span.kind));
   to.set_start_time_unix_nano(static_cast<uint64_t>(span.start_ns));
@@ -80,7 +80,7 @@ void write_span(const telemetry::SpanData& span, v1::Span& to) {
 std::string encode_request(const Attributes& resource,
                            const std::vector<telemetry::SpanData>& spans) {
   google::protobuf::Arena arena;
-  auto& request = *google::protobuf::Arena::CreateMessage<v1::ExportTraceServiceRequest>(&arena);
+  auto& request = *v1::ExportTraceServiceRequest::default_instance().New(&arena);
   v1::ResourceSpans& of_process = *request.add_resource_spans();
   for (const auto& [key, value] : resource)
     write_attribute(key, value, *of_process.mutable_resource()->add_attributes());

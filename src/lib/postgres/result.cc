@@ -5,9 +5,9 @@
 #include <charconv>
 #include <cmath>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/time/time.h"
+#include "base/bytes.h"
 #include "base/check.h"
 #include "base/status.h"
 #include "postgres/error.h"
@@ -140,7 +140,7 @@ std::string Row::text(std::string_view column) const {
   const int index = index_of(column);
   const std::string_view text = required_at(index);
   if (PQftype(result_.get(), index) != kByteaType) return std::string(text);
-  if (text.starts_with("\\x")) return absl::HexStringToBytes(base::absl_view(text.substr(2)));
+  if (text.starts_with("\\x")) return base::from_hex(text.substr(2));
   reject(column, "is not in the hex format");
   return "";
 }

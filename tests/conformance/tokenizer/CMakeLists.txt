@@ -9,3 +9,4 @@ set_target_properties(tokenizer_conformance_main PROPERTIES OUTPUT_NAME tokenize
 
 bookstore_test(NAME tokenizer_conformance_test LABELS fast pure DEPS tokenizer_conformance
   SRCS comparison_test.cc texts_test.cc)
+set_property(SOURCE comparison_test.cc APPEND PROPERTY COMPILE_DEFINITIONS BOOKSTORE_PYTHON="${PYTHON_PROGRAM}")

@@ -45,7 +45,7 @@ class ComparisonTest : public testing::Test {
     return result;
   }
 
-  static constexpr char kPython[] = "/usr/bin/python3";
+  static constexpr char kPython[] = BOOKSTORE_PYTHON;
   const fs::path script_ =
       fs::path(testing::TempDir()) / ("reference-" + std::to_string(::getpid()) + ".py");
   const base::SystemClock clock_;

@@ -24,6 +24,8 @@ inline constexpr int kClientKeepaliveTimeoutMs = 4'000;
 // A server only needs to release the descriptors of dead clients, which is not urgent.
 inline constexpr int kServerKeepaliveIntervalMs = 10'000;
 inline constexpr int kServerKeepaliveTimeoutMs = 20'000;
+// Newer gRPC versions wait this long for an acknowledgement, by default a minute. Others ignore it.
+inline constexpr char kPingTimeoutArgument[] = "grpc.http2.ping_timeout_ms";
 
 // Timeout of one connection attempt: three round trips on a busy host. With a shorter timeout,
 // abandoned handshakes add load to a slow server, which then never becomes reachable. A process

@@ -152,7 +152,7 @@ TEST(OpenApi, EveryReferenceResolves) {
     if (!value.is_object() || !value.get_object().contains("$ref")) return;
     const std::string reference(value.at("$ref").as_string());
     ASSERT_EQ(reference.substr(0, 2), "#/");
-    boost::json::error_code missing;
+    boost::system::error_code missing;
     EXPECT_NE(document().find_pointer(reference.substr(1), missing), nullptr) << reference;
     ++references;
   });

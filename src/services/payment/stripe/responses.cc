@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "base/bytes.h"
 #include "base/status.h"
 #include "ids/ids.h"
 #include "json/json.h"
@@ -105,9 +105,7 @@ std::string decline_code_of(const json::Value& error) {
 
 // Metadata can be edited in the Dashboard, so a malformed hash counts as absent.
 std::string key_hash_of(const json::Value& metadata) {
-  const std::string hex = string_of(metadata, "key_hash");
-  const bool is_valid = hex.size() % 2 == 0 && std::ranges::all_of(hex, absl::ascii_isxdigit);
-  return is_valid ? absl::HexStringToBytes(hex) : "";
+  return base::from_hex(string_of(metadata, "key_hash"));
 }
 
 absl::StatusOr<PaymentIntent> intent_of(const json::Value& value, bool live) {

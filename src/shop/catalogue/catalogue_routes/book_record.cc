@@ -40,7 +40,7 @@ class RecordReader {
   std::optional<int64_t> integer(const std::string& name) {
     const json::Value* value = find(name);
     if (value == nullptr) return std::nullopt;
-    boost::json::error_code error;
+    boost::system::error_code error;
     const auto number = value->to_number<int64_t>(error);
     if (!error) return number;
     reject(name, "wrong_type", "Must be a whole number.");

@@ -44,7 +44,7 @@ class FulfilmentRoutesTest : public ApiTest {
     const base::Deadline deadline = TestDatabase::shared().deadline();
     const auto listener = postgres::Listener::open(TestDatabase::shared().conninfo(),
                                                    {"order_changed"}, clock_, deadline);
-    for (boost::json::error_code missing;;) {
+    for (boost::system::error_code missing;;) {
       const json::Value now = fulfilment();
       const json::Value* const found = now.find_pointer(pointer, missing);
       if (found != nullptr && *found == expected) return;

@@ -8,6 +8,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "base/bytes.h"
 #include "base/text/utf8.h"
 
 namespace bookstore::outbox {
@@ -28,8 +29,7 @@ std::string decode_quoted_printable(const std::string& encoded) {
   const std::string text = absl::StrReplaceAll(encoded, {{"=\r\n", ""}, {"\r\n", "\n"}});
   std::string decoded;
   for (size_t at = 0; at < text.size(); at += text[at] == '=' ? 3 : 1)
-    decoded +=
-        text[at] == '=' ? absl::HexStringToBytes(text.substr(at + 1, 2)) : text.substr(at, 1);
+    decoded += text[at] == '=' ? base::from_hex(text.substr(at + 1, 2)) : text.substr(at, 1);
   return decoded;
 }
 

@@ -48,7 +48,7 @@ StripeEvent read_stripe_event(std::string_view body, bool live) {
   const auto event = json::parse(body, {.max_depth = 32, .round_large_numbers = true});
   if (!event.ok()) return {};
   const auto find = [&](std::string_view pointer) {
-    boost::json::error_code missing;
+    boost::system::error_code missing;
     const json::Value* value = event->find_pointer(pointer, missing);
     return value != nullptr ? *value : json::Value();
   };

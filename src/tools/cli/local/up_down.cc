@@ -239,6 +239,8 @@ void add_up(CommandLine& line) {
   command->footer(
       "./bookstore first installs and builds anything missing, and prints the URLs when the\n"
       "platform is ready. Without --detach, press Ctrl-C to stop it.\n"
+      "It also accepts --toolchain debian|conda (Debian's packages, or a private conda-forge\n"
+      "environment), --no-install and --accept-pgvector VERSION.\n"
       "To run a second platform, use a different --state and --http. Its other ports are chosen\n"
       "automatically and written to DIR/endpoints.json.\n"
       "Multiple orchestrators use consecutive ports, starting at --http. They share orders and\n"

@@ -40,7 +40,7 @@ std::optional<int64_t> parse_integer(std::string_view text) {
 // Returns the integer value (178 and 178.0 are equal in JSON), or -1 if `value` is not an integer.
 int64_t whole_number(const json::Value& value) {
   if (!value.is_number()) return -1;
-  boost::json::error_code inexact;
+  boost::system::error_code inexact;
   const auto number = value.to_number<int64_t>(inexact);
   return inexact ? -1 : number;
 }
@@ -119,7 +119,7 @@ int64_t FieldReader::integer(std::string_view name, int64_t min, int64_t max) {
   if (value->is_string()) {
     read = parse_integer(base::clean_code(value->get_string()));
   } else if (value->is_number()) {
-    boost::json::error_code inexact;
+    boost::system::error_code inexact;
     read = value->to_number<int64_t>(inexact);
     if (inexact) read.reset();
   }

@@ -11,12 +11,13 @@ import fcntl
 import hashlib
 import os
 import pathlib
-import platform
 import shutil
 import subprocess
 import sys
 import tempfile
 from typing import NamedTuple
+
+import debian_root
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 CACHE = ROOT / ".cache" / "podman"
@@ -83,26 +84,14 @@ def _exists(image):
     return podman("image", "exists", image, check=False).returncode == 0
 
 
-def _output(*command):
-    return subprocess.check_output(command, text=True)
-
-
 def _make_base_image():
     """Imports a root like Debian's slim image, with the host's apt sources, apt options and CAs."""
-    targets = _output("apt-get", "indextargets", "--format", "$(ORIGIN) deb $(REPO_URI) $(RELEASE) main",
-                      "Created-By: Packages", "Component: main")
-    sources = sorted({line.removeprefix("Debian ") for line in targets.splitlines() if line.startswith("Debian deb ")})
-    options = [f"--aptopt={line}" for line in _output("apt-config", "dump", "--no-empty", "Acquire").splitlines()
-               if line.startswith(("Acquire::http", "Acquire::Check"))]
     with tempfile.TemporaryDirectory() as folder:
         archive = f"{folder}/base.tar"
-        subprocess.run(["mmdebstrap", "--quiet", "--variant=minbase", *options,
-                        *(f"--dpkgopt=path-exclude=/usr/share/{name}/*" for name in ("doc", "info", "locale", "man")),
-                        "--dpkgopt=path-include=/usr/share/doc/*/copyright", "--dpkgopt=force-unsafe-io",
-                        '--customize-hook=mkdir -p "$1/etc/ssl/certs"',
-                        "--customize-hook=copy-in /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs",
-                        "--customize-hook=copy-in /usr/local/share/ca-certificates /usr/local/share",
-                        platform.freedesktop_os_release()["VERSION_CODENAME"], archive, *sources], check=True)
+        debian_root.bootstrap(
+            debian_root.host_release(), archive,
+            *(f"--dpkgopt=path-exclude=/usr/share/{name}/*" for name in ("doc", "info", "locale", "man")),
+            "--dpkgopt=path-include=/usr/share/doc/*/copyright")
         podman("import", "--quiet", "--change", "ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                archive, BASE_IMAGE)
 

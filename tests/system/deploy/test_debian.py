@@ -4,7 +4,6 @@ The tests share one machine and run in order. It has no network: its packages ar
 """
 import os
 import pathlib
-import platform
 import re
 import shutil
 import signal
@@ -12,6 +11,7 @@ import subprocess
 import tempfile
 import time
 
+import debian_root
 import pytest
 
 from conftest import ROOT
@@ -42,18 +42,12 @@ def wait_for(condition, description):
 
 def clean_root():
     """Returns a cached minimal root with systemd, made from the host's apt sources and options."""
-    release = platform.freedesktop_os_release()["VERSION_CODENAME"]
+    release = debian_root.host_release()
     root, partial = CACHE / release, CACHE / "partial"
     if not root.exists():
         shutil.rmtree(partial, ignore_errors=True)
         (CACHE / "archives" / "partial").mkdir(parents=True, exist_ok=True)
-        targets = output("apt-get", "indextargets", "--format", "$(ORIGIN) deb $(REPO_URI) $(RELEASE) main",
-                         "Created-By: Packages", "Component: main").splitlines()
-        sources = sorted({line.removeprefix("Debian ") for line in targets if line.startswith("Debian deb ")})
-        options = [f"--aptopt={line}" for line in output("apt-config", "dump", "--no-empty", "Acquire").splitlines()
-                   if line.startswith(("Acquire::http", "Acquire::Check"))]
-        subprocess.run(["mmdebstrap", "--quiet", "--variant=minbase", "--include=systemd-sysv,dbus",
-                        "--dpkgopt=force-unsafe-io", *options, release, partial, *sources], check=True)
+        debian_root.bootstrap(release, partial, "--include=systemd-sysv,dbus")
         partial.rename(root)
     return root
 

@@ -10,5 +10,6 @@ bookstore_command_test(NAME database_stop COMMAND tests/harness/database.sh stop
 set_tests_properties(database_start PROPERTIES FIXTURES_SETUP database)
 set_tests_properties(database_stop PROPERTIES FIXTURES_CLEANUP database)
 bookstore_command_test(NAME failure_report LABELS fast COMMAND python3 tests/harness/report_test.py)
+bookstore_command_test(NAME toolchain_scripts LABELS fast COMMAND python3 tools/toolchain_test.py)
 
 include(suites.cmake)

@@ -124,6 +124,12 @@ suite_test(NAME kubernetes_smoke SUITE kubernetes-smoke BUILDS apps PACKAGES ${k
 
 bookstore_command_test(NAME web_build_test LABELS fast COMMAND python3 tools/web_test.py)
 
+# First starts on minimal systems. All but the first case compile the whole project.
+foreach(case IN ITEMS installation_failures conda_without_root debian_12 debian_13)
+  bookstore_command_test(NAME toolchain_${case} LABELS toolchain SERIAL TIMEOUT 7200 PACKAGES python3-pytest mmdebstrap
+    COMMAND ${pytest} -rA tests/system/test_toolchain.py::test_${case})
+endforeach()
+
 # Static checks.
 suite_test(NAME lint_format SUITE lint PACKAGES clang-format-16 COMMAND tools/lint.sh format)
 suite_test(NAME lint_tidy SUITE lint PACKAGES clang-tidy-16 SERIAL COMMAND tools/lint.sh tidy)

@@ -35,34 +35,24 @@ build_on_terminal() {
     die "the build failed"
 }
 
-# Writes the build output to a log file, prints progress every 15 seconds, and prints any errors.
+# Writes the build output to a log file, and prints the progress and any errors.
 build_to_log() {
-  local preset=$1 log=$ROOT/build/build-$1.log failed=''
-  shift
-  : >"$log"
-  report_progress "$preset" "$log" $$ &
-  local reporter=$!
-  disown
-  NINJA_STATUS='[%f/%t %es] ' ninja -C "$ROOT/build/$preset" -j "$(build_jobs)" "$@" >"$log" 2>&1 || failed=yes
-  kill "$reporter" 2>/dev/null || true
-  [[ -z $failed ]] && return
+  local log=$ROOT/build/build-$1.log
+  NINJA_STATUS='[%f/%t %es] ' with_progress describe_build "$1" \
+    logged "$log" ninja -C "$ROOT/build/$1" -j "$(build_jobs)" "${@:2}" && return
+  die_if_disk_is_full "$log"
   awk '/^\[[0-9]+\/[0-9]+/ { failing = 0 } /^FAILED:/ { failing = 1 } failing || /error:/' "$log" >&2
   die "the build failed; the full output is in $log"
 }
 
-# report_progress PRESET LOG PID: while PID is running, prints lines such as "building release: 120
-# of 310, about 2 min left".
-report_progress() {
-  local second=0
-  while sleep 1 && kill -0 "$3" 2>/dev/null; do
-    ((++second % 15 == 0)) || continue
-    awk -v preset="$1" '
-      match($0, /^\[[0-9]+\/[0-9]+ [0-9.]+s\]/) { last = substr($0, 2, RLENGTH - 3) }
-      END {
-        if (last == "") { print "building " preset ": scanning dependencies"; exit }
-        split(last, part, /[\/ ]/)
-        left = part[1] > 0 ? part[3] * (part[2] - part[1]) / part[1] : 0
-        printf "building %s: %d of %d, about %s left\n", preset, part[1], part[2],
-          left < 90 ? sprintf("%d s", left) : sprintf("%d min", left / 60 + 0.5) }' "$2" >&2
-  done
+# describe_build PRESET: prints a line such as "building release: 120 of 310, about 2 min left".
+describe_build() {
+  awk -v preset="$1" '
+    match($0, /^\[[0-9]+\/[0-9]+ [0-9.]+s\]/) { last = substr($0, 2, RLENGTH - 3) }
+    END {
+      if (last == "") { print "building " preset ": scanning dependencies"; exit }
+      split(last, part, /[\/ ]/)
+      left = part[1] > 0 ? part[3] * (part[2] - part[1]) / part[1] : 0
+      printf "building %s: %d of %d, about %s left\n", preset, part[1], part[2],
+        left < 90 ? sprintf("%d s", left) : sprintf("%d min", left / 60 + 0.5) }' "$ROOT/build/build-$1.log"
 }

@@ -45,9 +45,7 @@ ensure_multilingual_model() {
     rm -rf -- "$MULTILINGUAL_DIR"
   fi
   log "fetching the multilingual model (485 MB)"
-  (fetch_model "$MULTILINGUAL_REVISION" "$hashes" "$MULTILINGUAL_DIR" '') && return
-  rm -rf -- "$MULTILINGUAL_DIR.part"
-  return 1
+  (fetch_model "$MULTILINGUAL_REVISION" "$hashes" "$MULTILINGUAL_DIR" '')
 }
 
 # matches_hashes DIR HASHES
@@ -55,19 +53,12 @@ matches_hashes() {
   (cd -- "$1" && sha256sum --quiet --check "$2") >/dev/null 2>&1
 }
 
-# fetch_model REVISION HASHES DIR ADVICE: downloads into a temporary folder and renames it to DIR once
-# all hashes match, so that an interrupted download restarts from scratch. Exits on failure.
+# fetch_model REVISION HASHES DIR ADVICE: downloads into a temporary folder and renames it to DIR when
+# it is complete. Exits on failure.
 fetch_model() {
-  local work=$3.part host=${HF_ENDPOINT:-https://huggingface.co} file
-  rm -rf -- "$work"
-  while read -r _ file; do
-    mkdir -p -- "$(dirname -- "$work/$file")"
-    quietly "$3.log" "fetching $file of the model from $host (set HF_ENDPOINT for another host$4)" \
-      curl --fail --location --silent --show-error --retry 5 --retry-all-errors \
-      --connect-timeout 30 --speed-limit 1000 --speed-time 300 \
-      --output "$work/$file" "${host%/}/$1/$file"
+  local host=${HF_ENDPOINT:-https://huggingface.co} hash file
+  while read -r hash file; do
+    download "${host%/}/$1/$file" "$hash" "$3.part/$file" "set HF_ENDPOINT to another host$4"
   done <"$2"
-  (cd -- "$work" && sha256sum --quiet --check "$2") >&2 ||
-    die "the files from $host do not match the pinned hashes and will not be used"
-  mv -T -- "$work" "$3"
+  mv -T -- "$3.part" "$3"
 }

@@ -16,7 +16,9 @@ TEXT
 
 # build_for_package PRESET: builds the programs and the pages, and fetches the model.
 build_for_package() {
-  ensure_packages
+  choose_toolchain
+  [[ $TOOLCHAIN == debian ]] || die "packages use Debian's libraries; build them on Debian 12 or 13 with --toolchain debian"
+  ensure_toolchain model web
   build_web
   MODEL='' ensure_model
   build "$1" apps

@@ -71,8 +71,6 @@ find_missing() {
 }
 
 ensure_packages() {
-  command -v dpkg-query apt-get >/dev/null ||
-    die "this is not a Debian system; install the packages listed in tools/packages.sh, then build with 'cmake --preset release'"
   find_missing
   ((${#MISSING[@]} == 0)) && return
   [[ $INSTALL == yes ]] || die_with_missing_packages
@@ -89,7 +87,7 @@ die_with_missing_packages() {
   print_missing
   local names
   names=$(printf '%s\n' "${MISSING[@]}" | sed -E 's/[ |].*//' | tr '\n' ' ')
-  die "install them as root, then run this again: apt-get install $names"
+  die "pass --toolchain conda, or install them as root and run this again: apt-get install $names"
 }
 
 install_missing() {
@@ -118,17 +116,27 @@ first_candidate() {
 }
 
 install_packages() {
-  quietly "$ROOT/build/apt-install.log" "apt-get install" \
-    as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@"
+  local log=$ROOT/build/apt-install.log
+  as_root true  # sudo asks for the password before the progress line appears
+  with_progress describe_installation "$log" quietly "$log" "apt-get install" \
+    as_root env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get install -y --no-install-recommends "$@"
+}
+
+describe_installation() {
+  awk '/ newly installed/ { total = $1 + $3 } /^Get:/ { fetched++ } /^Setting up / { installed++ }
+    END { printf "  %d packages: %d downloaded, %d installed\n", total, fetched, installed }' "$1"
 }
 
 # need_tools PACKAGE...: installs any of the packages that are missing.
 need_tools() {
   local package missing=()
   for package in "$@"; do
+    [[ ${TOOLCHAIN:-} == conda ]] && command -v "$package" >/dev/null && continue
     is_installed "$package" || missing+=("$package")
   done
   ((${#missing[@]})) || return 0
+  [[ ${TOOLCHAIN:-} != conda ]] ||
+    die "this needs programs that the toolchain 'conda' lacks; install them with the system's package manager (Debian's names: ${missing[*]})"
   [[ $INSTALL == yes ]] || die "packages are missing; install them as root: apt-get install ${missing[*]}"
   log "installing ${missing[*]}"
   quietly "$ROOT/build/apt-update.log" "apt-get update" as_root apt-get update

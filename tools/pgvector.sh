@@ -42,6 +42,10 @@ installed_pgvector() {
 # ensure_pgvector [STATE]: installs pgvector for the server version of this state folder.
 ensure_pgvector() {
   local installed
+  if [[ ${TOOLCHAIN:-} == conda ]]; then
+    ensure_conda_pgvector
+    return
+  fi
   choose_postgres_version "${1:-}"
   installed=$(installed_pgvector)
   [[ -n $installed ]] && is_acceptable_pgvector "$installed" && return

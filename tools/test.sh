@@ -14,6 +14,8 @@ the failed tests, their last output and the command that repeats each.
                 part of a GoogleTest name (Money.Format).
   --suite NAME  Run this suite; may be repeated
   --list        List the suites
+  --toolchain debian|conda
+                Use this toolchain from now on (docs/getting-started.md)
 
 Environment:
   BOOKSTORE_SEED=N                  Seed of the randomized suites
@@ -29,7 +31,11 @@ run_tests() {
   while (($#)); do
     case $1 in
       --help | -h) test_usage && return ;;
-      --list) (cd -- "$ROOT" && ctest_suites) && return ;;
+      --list)
+        command -v python3 >/dev/null || ensure_toolchain
+        ctest_suites
+        return
+        ;;
       --suite)
         (($# > 1)) || die "--suite needs a name; './bookstore test --list' lists the suites"
         suites+=("$2")
@@ -45,7 +51,7 @@ run_tests() {
     shift
   done
   ((${#suites[@]})) || suites=(fast)
-  ensure_packages
+  ensure_toolchain pgvector model
   for suite in "${suites[@]}"; do
     [[ -n $(ctest_suites "$suite") ]] || die "there is no suite '$suite'; './bookstore test --list' lists the suites"
   done

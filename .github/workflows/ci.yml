@@ -37,3 +37,16 @@ jobs:
       - name: Nightly suites
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: .ci/nightly
+
+  ubuntu:
+    name: README commands on Ubuntu, with the conda-forge toolchain
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    env:
+      BOOKSTORE_WERROR: 'ON'
+    steps:
+      - uses: actions/checkout@v4
+      - run: ./bookstore up --detach
+      - run: ./bookstore demo
+      - run: ./bookstore down
+      - run: ./bookstore test

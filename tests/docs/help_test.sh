@@ -16,7 +16,7 @@ bookstore() { "$copy/bookstore" --no-install "$@"; }
 help=$(bookstore --help)
 (($(wc -l <<<"$help") <= 24)) || fail "the help has more than 24 lines"
 (($(wc -L <<<"$help") <= 80)) || fail "the help is wider than 80 columns"
-for option in --no-install --accept-pgvector; do
+for option in --no-install --toolchain; do
   [[ $help == *"[$option"* ]] || fail "the help does not list $option"
 done
 

@@ -35,7 +35,7 @@ class ReportTest(unittest.TestCase):
             shutil.copytree(ROOT / name, folder / name)
         shutil.copy(ROOT / "bookstore", folder)
         with open(folder / "tools/test.sh", "a") as script:
-            script.write("MODEL_DIR=''; ensure_packages() { :; }; ensure_pgvector() { :; }; ensure_model() { :; }\n")
+            script.write("MODEL_DIR=''; ensure_toolchain() { :; }; ensure_pgvector() { :; }; ensure_model() { :; }\n")
         (folder / "CMakeLists.txt").write_text(PROJECT)
         (folder / "cases.txt").write_bytes(CASES)
         (folder / "CMakePresets.json").write_text(json.dumps({

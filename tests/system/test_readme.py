@@ -11,11 +11,15 @@ from conftest import ROOT
 POLICY = ROOT / "data" / "failure_policy.json"
 
 
-def place_readme_order(platform):
-    """Runs the README's curl command against the platform and waits until the order completes."""
+def readme_order_command(url):
     blocks = re.findall(r"^```sh\n(.*?)^```", (ROOT / "README.md").read_text(), re.DOTALL | re.MULTILINE)
     (command,) = [block for block in blocks if "v1/checkout" in block]
-    response = subprocess.check_output(["bash", "-c", command.replace("http://localhost:8080", platform.url)], text=True)
+    return command.replace("http://localhost:8080", url)
+
+
+def place_readme_order(platform):
+    """Runs the README's curl command against the platform and waits until the order completes."""
+    response = subprocess.check_output(["bash", "-c", readme_order_command(platform.url)], cwd=ROOT, text=True)
     assert response.startswith("HTTP/1.1 202"), response
     location = re.search(r"^Location: (\S+)", response, re.MULTILINE)[1]
     request = urllib.request.Request(platform.url + location, headers={"Prefer": "wait=10"})

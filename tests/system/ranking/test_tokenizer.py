@@ -17,7 +17,7 @@ GOLDEN = ROOT / "src/lib/embedding/testdata/multilingual_vectors.jsonl"
 
 
 def ensure_model(root, **environment):
-    script = "source tools/log.sh; source tools/model.sh; ensure_multilingual_model"
+    script = "source tools/log.sh; source tools/download.sh; source tools/model.sh; ensure_multilingual_model"
     return subprocess.run(["bash", "-euo", "pipefail", "-c", script], cwd=ROOT, text=True, stderr=subprocess.PIPE,
                           env={**os.environ, "ROOT": str(root), **environment})
 
@@ -47,13 +47,14 @@ class Hub:
         return ensure_model(self.root, HF_ENDPOINT=(self.root / "hub").as_uri())
 
 
-def test_download_with_wrong_checksum_fails_and_leaves_no_folder(tmp_path):
+def test_download_with_wrong_checksum_fails_and_leaves_no_file(tmp_path):
     hub = Hub(tmp_path)
     hub.served.write_text("altered")
     result = hub.download()
     assert result.returncode == 1
-    assert "do not match the pinned hashes" in result.stderr
-    assert not [path for path in (tmp_path / ".cache").iterdir() if path.is_dir()]
+    assert "does not match the pinned SHA-256" in result.stderr
+    assert not [path for path in (tmp_path / ".cache").rglob("*") if path.is_file()]
+    assert not (tmp_path / ".cache/model-multilingual").exists()
 
 
 def test_damaged_model_is_downloaded_again_and_intact_model_is_not(tmp_path):

@@ -39,7 +39,9 @@ ensure_web_packages() {
   [[ ! -e $stamp || $(<"$stamp") != "$(<"$lock")" ]] || return 0
   log "downloading the web pages' npm packages (about 16 MB) into $ROOT/web/node_modules"
   mkdir -p -- "$ROOT/build"
-  { rm -f -- "$stamp" && install_web_packages && cp -- "$lock" "$stamp"; } >"$output" 2>&1 </dev/null ||
+  # On a full disk, npm truncates files with only a warning.
+  { rm -f -- "$stamp" && install_web_packages >"$output" 2>&1 </dev/null && ! grep -q ENOSPC "$output" &&
+    cp -- "$lock" "$stamp"; } ||
     die "the web pages' npm packages were not installed: $(npm_failure $? "$output"). The next run continues; the full output is in $output"
 }
 

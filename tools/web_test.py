@@ -15,6 +15,7 @@ npm() {
   [[ $1 == ci ]] || return 0
   echo "$1 $2" >>"$ROOT/calls"
   [[ -z ${FAKE_ERROR:-} ]] || { echo "npm error code $FAKE_ERROR"; return 1; }
+  echo "${FAKE_WARNING:-}"
   mkdir -p node_modules/.bin
   echo "exit ${FAKE_ESBUILD_STATUS:-0}" >node_modules/.bin/esbuild
   chmod +x node_modules/.bin/esbuild
@@ -55,7 +56,8 @@ class BuildWebTest(unittest.TestCase):
             self.lock.write_text("first")
             self.assertTrue(self.build())
 
-    def test_installation_without_a_working_esbuild_is_repeated(self):
+    def test_incomplete_installation_is_repeated_although_npm_succeeds(self):
+        self.build("disk is full", FAKE_WARNING="npm warn tar TAR_ENTRY_ERROR ENOSPC")
         self.build("download failed", FAKE_ESBUILD_STATUS="1")
         self.assertTrue(self.build())
 

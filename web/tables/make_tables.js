@@ -77,7 +77,7 @@ function messages(read, name) {
   const texts = JSON.parse(read(`../shop/${name}.json`));
   const keys = Object.entries(messageKeys(read)).flatMap(([prefix, names]) => names.split(' ').map((last) => `${prefix}.${last}`));
   const missing = keys.filter((key) => !(key in texts));
-  if (missing.length > 0) throw new Error(`shop/${name}.json lacks ${missing.join(', ')}`);
+  if (missing.length > 0) throw new Error(`${name}.json lacks some of its keys: ${missing.join(', ')}`);
   return keys.map((key) => texts[key]);
 }
 
@@ -95,7 +95,7 @@ function loadTable({ path }) {
     if (count < (name === 'message_keys' ? 10 : 100)) throw new Error(`only ${count} rows; has the format of its source changed?`);
     return { contents: JSON.stringify(table), loader: 'json', watchFiles };
   } catch (error) {
-    return { errors: [{ text: `${name}: ${error.message}` }], watchFiles };
+    return { errors: [{ text: `${watchFiles.at(-1)}: ${error.message}` }], watchFiles };
   }
 }
 

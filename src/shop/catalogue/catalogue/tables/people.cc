@@ -167,8 +167,11 @@ NameStyle NameSurvey::style() const {
 std::vector<Person> read_people(std::string_view cell, NameStyle style) {
   std::vector<Person> people;
   for (const std::string& group : name_groups(cell)) {
-    const auto parts =
-        is_corporate(cell, group) ? std::vector<NamePart>{{with_role(group)}} : comma_parts(group);
+    std::vector<NamePart> parts;
+    if (is_corporate(cell, group))
+      parts.push_back({with_role(group)});
+    else
+      parts = comma_parts(group);
     const bool inverted = is_inverted(parts, style);
     for (size_t i = 0; i < parts.size(); ++i) {
       NamePart part = parts[i];

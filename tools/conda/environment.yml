@@ -18,6 +18,7 @@ dependencies:
   - libcurl
   - libgrpc=1.82
   - libgumbo
+  - libiconv
   - liblbfgs
   - libprotobuf
   - libsentencepiece

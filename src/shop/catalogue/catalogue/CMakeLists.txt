@@ -4,12 +4,13 @@ bookstore_library(NAME catalogue_core LAYER 1
   HDRS book.h book_names.h import/book_validation.h import/book_row.h import/book_source.h search/browse_request.h search/rank_fusion.h isbn.h language.h price.h import/text_encoding.h search/text_match.h series.h search/series_match.h search/trade_numbers.h
   SRCS search/browse_request.cc search/rank_fusion.cc isbn.cc import/book_row.cc import/book_validation.cc language.cc price.cc import/text_encoding.cc search/text_match.cc series.cc search/series_match.cc search/trade_numbers.cc
   DEPS base i18n ids money
-  EXTERNAL absl)
+  EXTERNAL absl iconv)
 
 bookstore_library(NAME catalogue_onix LAYER 2
   HDRS onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/supply.h
   SRCS onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/supply.cc
-  DEPS base catalogue_core markup money)
+  DEPS base catalogue_core markup money
+  EXTERNAL iconv)
 bookstore_test(NAME catalogue_onix_test LABELS fast pure DEPS catalogue_onix
   SRCS onix/onix_source_test.cc onix/product_test.cc onix/supply_test.cc)
 

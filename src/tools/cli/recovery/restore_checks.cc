@@ -208,10 +208,17 @@ absl::Status check_state_folder(RestorePlan& plan) {
                                : plan.new_key && fs::exists(plan.state.key_file(), ignored)
                                    ? "has another platform key"
                                    : nullptr;
-  if (conflict == nullptr || plan.options.replace) return absl::OkStatus();
-  return absl::AlreadyExistsError(
-      absl::StrCat(plan.state.path().string(), " already ", conflict,
-                   "; choose an empty --state, or pass --replace, which deletes nothing"));
+  if (conflict != nullptr && !plan.options.replace)
+    return absl::AlreadyExistsError(
+        absl::StrCat(plan.state.path().string(), " already ", conflict,
+                     "; choose an empty --state, or pass --replace, which deletes nothing"));
+  // A drill changes the folder's options, and ends with the deletion of the folder.
+  const bool has_shop = conflict != nullptr || (has_logs && !plan.external());
+  if (has_shop && !plan.options.take_over && !fs::exists(plan.state.drill_marker(), ignored))
+    return absl::FailedPreconditionError(
+        plan.state.path().string() +
+        " belongs to a real shop; choose an empty --state for a drill, or pass --take-over");
+  return absl::OkStatus();
 }
 
 }  // namespace

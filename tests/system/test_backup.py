@@ -1,6 +1,8 @@
 """The continuous backup of `up`: S3, outages of the repository, keys, retention and operator mistakes."""
+import os
 import shutil
 import signal
+import subprocess
 import time
 
 import pytest
@@ -91,6 +93,27 @@ def test_hanging_s3_server_prevents_neither_down_nor_up(s3, shop):
     s3.process.send_signal(signal.SIGCONT)
     wait_until_recoverable(shop)  # No checkpoint has run since the restart, so archive_timeout alone would not suffice.
     wait_for_problem(shop, "")
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="mounting a small disk needs root")
+def test_wal_does_not_fill_a_small_disk_while_the_repository_hangs(s3, shop):
+    shop.repository, wal = "s3://shop", shop.state / "postgres/data/pg_wal"
+    copy(wal, shop.folder / "wal")
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=200M", "tmpfs", wal], check=True)
+    try:
+        subprocess.run(["cp", "-aT", shop.folder / "wal", wal], check=True)
+        start(shop, *s3.options)
+        s3.process.send_signal(signal.SIGSTOP)
+        first, = sql(shop.database, "SELECT pg_current_wal_lsn()")
+        wait_for(lambda: sql(shop.database, f"SELECT 1 WHERE pg_current_wal_lsn() - '{first}' > 240 << 20"),
+                 "more WAL than fits on the disk", 600)
+        shop.sell("on-a-small-disk")
+        print(f"{shutil.disk_usage(wal).used >> 20} MiB of WAL")
+        assert "No space left" not in (shop.state / "logs/postgres.log").read_text()
+        s3.process.send_signal(signal.SIGCONT)
+        shop.down()
+    finally:
+        subprocess.run(["umount", "--lazy", wal], check=True)
 
 
 def test_unmounted_repository_bounds_the_wal_and_alerts_until_a_new_base_backup(shop):

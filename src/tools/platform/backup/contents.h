@@ -15,6 +15,8 @@ namespace bookstore::platform {
 
 // PostgreSQL's default, and the only size that continuous backup supports.
 inline constexpr uint64_t kWalSegmentBytes = uint64_t{16} << 20;
+// With less free space than this, the server keeps only a few segments of WAL.
+inline constexpr uint64_t kLowDiskMib = 1024;
 
 inline constexpr size_t kPgBackRestOutputBytesMax = size_t{32} << 20;
 

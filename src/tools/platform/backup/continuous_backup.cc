@@ -66,7 +66,8 @@ ContinuousBackup::ContinuousBackup(Repository repository, std::string shop_datab
 
 // The tasks wake one another, so all must have stopped before one is destroyed.
 ContinuousBackup::~ContinuousBackup() {
-  for (base::PeriodicTask* task : {&base_backups_, &inspector_, &watcher_}) task->stop();
+  for (base::PeriodicTask* task : {&base_backups_, &inspector_, &watcher_, &recycler_})
+    task->stop();
   if (server_ != nullptr) save_changed_files().IgnoreError();
 }
 
@@ -103,6 +104,12 @@ absl::Status ContinuousBackup::start() {
     const std::lock_guard lock(mutex_);
     if (std::exchange(watch_status_, status) != status) inspector_.wake();
     return kWatchServerMs;
+  });
+  recycler_.start({"wal-recycle", kSwitchWalMs}, [this](const std::stop_token&) {
+    if (const absl::Status status = recycle_wal_if_disk_is_low(); !status.ok())
+      telemetry::log(telemetry::Level::kWarning, "checkpoint_failed",
+                     {{"reason", base::str(status.message())}});
+    return kSwitchWalMs;
   });
   return absl::OkStatus();
 }
@@ -153,6 +160,16 @@ absl::Status ContinuousBackup::watch_server() {
   lock.unlock();
   status.Update(server_->run("SELECT pg_switch_wal()", deadline()));
   return status;
+}
+
+// Each switch takes a whole segment, and only a checkpoint frees it. With the server's own schedule
+// of checkpoints, even an idle shop would therefore reach max_wal_size.
+absl::Status ContinuousBackup::recycle_wal_if_disk_is_low() const {
+  std::error_code unknown;  // The result is then the largest value.
+  const auto space = std::filesystem::space(repository_.server().data / "pg_wal", unknown);
+  if (space.available >> 20 >= kLowDiskMib) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto server, connect("postgres"));
+  return server->run("CHECKPOINT", deadline());
 }
 
 absl::StatusOr<BackupAssessment> ContinuousBackup::inspect(const Repository::Cancelled& cancelled) {

@@ -42,6 +42,7 @@ class ContinuousBackup {
   base::Deadline deadline() const;
   absl::Status watch_server();
   absl::Status save_changed_files();
+  absl::Status recycle_wal_if_disk_is_low() const;
   absl::StatusOr<BackupAssessment> inspect(const Repository::Cancelled& cancelled);
   BackupReport make_report(const absl::StatusOr<BackupAssessment>& found) const;
   void publish(const BackupReport& report);
@@ -68,7 +69,7 @@ class ContinuousBackup {
   BackupReport report_;
 
   // Separate threads, so that neither a slow repository nor a long backup delays the others.
-  base::PeriodicTask watcher_, inspector_, base_backups_;
+  base::PeriodicTask watcher_, inspector_, base_backups_, recycler_;
 };
 
 // Removes the last report from the shop's database at `url`, for a start without a repository.

@@ -242,14 +242,14 @@ absl::StatusOr<bool> Repository::has_files(const BaseBackup& backup,
 }
 
 std::vector<std::string> Repository::archive_settings() const {
-  // Queued WAL is dropped beyond the limit, and beyond four segments once less than 1 GiB is free.
+  // Queued WAL is dropped beyond the limit, and beyond four segments once disk space is low.
   // That is checked only when the command starts, so it must not hang. A server that is stopping
   // waits for up to six attempts, which therefore get less time.
   return {"archive_mode=on", "archive_timeout=30",
           absl::StrCat("archive_command=queue=", options_.wal_limit_bytes,
-                       "; [ $(df -m --output=avail pg_wal/ | tail -n 1) -lt 1024 ] && queue=",
-                       4 * kWalSegmentBytes,
-                       "; limit=120; grep -q ^stopping postmaster.pid && limit=5; "
+                       "; limit=120; [ $(df -m --output=avail pg_wal/ | tail -n 1) -lt ",
+                       kLowDiskMib, " ] && limit=25 queue=", 4 * kWalSegmentBytes,
+                       "; grep -q ^stopping postmaster.pid && limit=5; "
                        "exec env -i timeout --foreground --kill-after=1 $limit ",
                        quote_for_archive_command(program_),
                        " --config=", quote_for_archive_command(work_ / kPgBackRestConfig),

@@ -104,8 +104,8 @@ def test_wal_does_not_fill_a_small_disk_while_the_repository_hangs(s3, shop):
         subprocess.run(["cp", "-aT", shop.folder / "wal", wal], check=True)
         start(shop, *s3.options)
         s3.process.send_signal(signal.SIGSTOP)
-        first, = sql(shop.database, "SELECT pg_current_wal_lsn()")
-        wait_for(lambda: sql(shop.database, f"SELECT 1 WHERE pg_current_wal_lsn() - '{first}' > 240 << 20"),
+        completed = set()
+        wait_for(lambda: completed.update(wal.glob("archive_status/*.ready")) or len(completed) * 16 > 200,
                  "more WAL than fits on the disk", 600)
         shop.sell("on-a-small-disk")
         print(f"{shutil.disk_usage(wal).used >> 20} MiB of WAL")

@@ -2,7 +2,6 @@
 
 #include <poll.h>
 #include <stdlib.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -135,7 +134,7 @@ pid_t TemporaryPlatform::pid_of(const std::string& process) const {
 
 absl::Status TemporaryPlatform::kill_now(const std::string& process, int signal) {
   const pid_t pid = pid_of(process);
-  const platform::Fd handle(pid > 0 ? static_cast<int>(syscall(SYS_pidfd_open, pid, 0)) : -1);
+  const platform::Fd handle = pid > 0 ? platform::open_pidfd(pid) : platform::Fd();
   if (!handle.open() || kill(pid, signal) != 0)
     return absl::FailedPreconditionError(process + " is not running");
   killed_[process] = pid;

@@ -88,12 +88,21 @@ TEST(Tombstones, MatchMapUnderRandomOperations) {
 }
 
 #if defined(__GLIBC__) && !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+size_t heap_bytes() {
+#if __GLIBC_PREREQ(2, 33)
+  const auto heap = mallinfo2();
+#else
+  const auto heap = mallinfo();
+#endif
+  return heap.uordblks + heap.hblkhd;
+}
+
 TEST(Tombstones, UseAtMost64HeapBytesEach) {
   for (const int count : {30'000, 100'000, 262'144, 300'000}) {
-    const size_t before = mallinfo2().uordblks + mallinfo2().hblkhd;
+    const size_t before = heap_bytes();
     Tombstones tombstones;
     for (int i = 0; i < count; ++i) tombstones.put("ord_" + std::to_string(i), {1, 0}, 1'000);
-    const size_t after = mallinfo2().uordblks + mallinfo2().hblkhd;
+    const size_t after = heap_bytes();
     EXPECT_LE((after - before) / static_cast<size_t>(count), Tombstones::kBytesMax) << count;
   }
 }

@@ -31,8 +31,9 @@ build_jobs() {
 }
 
 build_on_terminal() {
-  NINJA_STATUS="building $1 [%f/%t, %es] " ninja -C "$ROOT/build/$1" -j "$(build_jobs)" "${@:2}" >&2 ||
-    die "the build failed"
+  NINJA_STATUS="building $1 [%f/%t, %es] " ninja -C "$ROOT/build/$1" -j "$(build_jobs)" "${@:2}" >&2 && return
+  die_if_disk_is_full "$ROOT/build/$1/.ninja_log"
+  die "the build failed"
 }
 
 # Writes the build output to a log file, and prints the progress and any errors.

@@ -91,13 +91,16 @@ die_with_missing_packages() {
 }
 
 install_missing() {
-  quietly "$ROOT/build/apt-update.log" "apt-get update" as_root apt-get update
+  quietly "$ROOT/build/apt-update.log" "apt-get update" as_root env LC_ALL=C apt-get update
   local line name names=() candidates
   mapfile -t names < <(printf '%s\n' "${MISSING[@]%% *}" | tr '|' '\n')
   candidates=$(with_candidate "${names[@]}")
   names=()
   for line in "${MISSING[@]}"; do
-    name=$(first_candidate "${line%% *}" "$candidates") || die "package ${line%% *} is not available; Debian 12 and 13 provide it"
+    if ! name=$(first_candidate "${line%% *}" "$candidates"); then
+      die_if_apt_cannot_fetch "$ROOT/build/apt-update.log"
+      die "package ${line%% *} is not available; Debian 12 and 13 provide it, or pass --toolchain conda"
+    fi
     names+=("$name")
   done
   without_default_cluster install_packages "${names[@]}"
@@ -116,10 +119,23 @@ first_candidate() {
 }
 
 install_packages() {
-  local log=$ROOT/build/apt-install.log
-  as_root true  # sudo asks for the password before the progress line appears
-  with_progress describe_installation "$log" quietly "$log" "apt-get install" \
-    as_root env DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get install -y --no-install-recommends "$@"
+  local log=$ROOT/build/apt-install.log root=(as_root env DEBIAN_FRONTEND=noninteractive LC_ALL=C)
+  make_folder "$ROOT/build"
+  # Completes an interrupted installation. apt-get reports whatever remains wrong.
+  logged "$log" "${root[@]}" dpkg --configure --pending || true
+  with_progress describe_installation "$log" logged "$log" \
+    "${root[@]}" apt-get install -y --no-install-recommends "$@" && return
+  die_if_disk_is_full "$log"
+  die_if_apt_cannot_fetch "$log"
+  tail -n 30 -- "$log" >&2
+  die "apt-get install failed; the full output is in $log"
+}
+
+# die_if_apt_cannot_fetch LOG
+die_if_apt_cannot_fetch() {
+  local reason
+  reason=$(grep -m 1 'Failed to fetch' "$1") || return 0
+  die "Debian's packages cannot be downloaded: ${reason#*  }. Check the network, then run the command again"
 }
 
 describe_installation() {
@@ -139,7 +155,7 @@ need_tools() {
     die "this needs programs that the toolchain 'conda' lacks; install them with the system's package manager (Debian's names: ${missing[*]})"
   [[ $INSTALL == yes ]] || die "packages are missing; install them as root: apt-get install ${missing[*]}"
   log "installing ${missing[*]}"
-  quietly "$ROOT/build/apt-update.log" "apt-get update" as_root apt-get update
+  quietly "$ROOT/build/apt-update.log" "apt-get update" as_root env LC_ALL=C apt-get update
   local had_nginx=no
   ! is_installed nginx-common || had_nginx=yes
   install_packages "${missing[@]}"

@@ -130,6 +130,7 @@ def test_conda_without_root(plain_linux):
 
 def test_debian_12(folder):
     system = System(folder, "bookworm", "root")
+    system.fails_with("cannot be downloaded", "--net")
     assert "toolchain 'debian'" in system.sell_a_book()
     system.run("./bookstore test")
 

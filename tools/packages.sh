@@ -119,12 +119,12 @@ first_candidate() {
 }
 
 install_packages() {
-  local log=$ROOT/build/apt-install.log root=(as_root env DEBIAN_FRONTEND=noninteractive LC_ALL=C)
+  local log=$ROOT/build/apt-install.log unattended=(as_root env DEBIAN_FRONTEND=noninteractive LC_ALL=C)
   make_folder "$ROOT/build"
   # Completes an interrupted installation. apt-get reports whatever remains wrong.
-  logged "$log" "${root[@]}" dpkg --configure --pending || true
+  logged "$log" "${unattended[@]}" dpkg --configure --pending || true
   with_progress describe_installation "$log" logged "$log" \
-    "${root[@]}" apt-get install -y --no-install-recommends "$@" && return
+    "${unattended[@]}" apt-get install -y --no-install-recommends "$@" && return
   die_if_disk_is_full "$log"
   die_if_apt_cannot_fetch "$log"
   tail -n 30 -- "$log" >&2

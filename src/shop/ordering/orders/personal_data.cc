@@ -140,15 +140,17 @@ constexpr Statement kPageOfEmail{
     "SELECT order_id AS id, coalesce(customer_id, '') AS customer_id FROM orders.of_email($1) "
     "WHERE order_id > $2 ORDER BY order_id LIMIT $3"};
 
+// Without MATERIALIZED, PostgreSQL 18 reads the whole primary key to get sorted input for EXCEPT.
 constexpr postgres::JoinedStatement kOrdersToErase{
     "WITH own AS (SELECT * FROM orders.of_email($1)), "
+    "same_customer AS MATERIALIZED (SELECT order_id FROM orders.orders "
+    " WHERE customer_id = ANY(ARRAY(SELECT customer_id FROM own))), "
     "checked AS (SELECT order_id, finished AND (SELECT NOT (",
     kOwesParcel, " OR ", kHasOpenClaim,
     ") FROM orders.orders o WHERE o.order_id = own.order_id) AS finished FROM own)"
     " SELECT ARRAY(SELECT order_id FROM checked WHERE finished ORDER BY 1) AS finished, "
     "ARRAY(SELECT order_id FROM checked WHERE NOT finished ORDER BY 1) AS unfinished, "
-    "ARRAY(SELECT order_id FROM orders.orders "
-    " WHERE customer_id = ANY(ARRAY(SELECT customer_id FROM own)) "
+    "ARRAY(SELECT order_id FROM same_customer "
     " EXCEPT SELECT order_id FROM own ORDER BY 1) AS related"};
 
 constexpr Statement kFraudRecord{"SELECT record FROM fraud.published_records WHERE order_id = $1"};

@@ -138,6 +138,9 @@ void append_exit_code_help(CLI::App& command) {
 CommandLine::CommandLine() {
   root_.set_version_flag("--version", process::version());
   root_.require_subcommand(1);
+#if CLI11_VERSION_MAJOR > 2 || CLI11_VERSION_MINOR >= 6
+  root_.get_formatter()->enable_footer_formatting(false);  // The footers are already wrapped.
+#endif
 }
 
 CLI::App* CommandLine::add(CLI::App* parent, const std::string& name, const std::string& summary,

@@ -3,7 +3,8 @@
 set -eu
 for program in "$@"; do
   "$program" --help | awk -v program="${program##*/}" '
-    $1 ~ /^--/ && $1 != "--version" {
+    # Descriptions start in column 37, and a wrapped one may begin with the name of an option.
+    $1 ~ /^--/ && index($0, $1) < 37 && $1 != "--version" {
       options++
       variable = "BOOKSTORE_" toupper(substr($1, 3))
       gsub("-", "_", variable)

@@ -30,17 +30,16 @@ function(bookstore_command_test)
   file(APPEND "${BOOKSTORE_TEST_MANIFEST}" "${row}")
 endfunction()
 
-set(BOOKSTORE_TEST_OPTIONS -O0 -fpch-preprocess)
-# Except on Debian, glibc warns that _FORTIFY_SOURCE has no effect without optimisation.
-try_compile(accepts_fortify SOURCE_FROM_CONTENT fortify.cc "#include <cstdio>\nint main() {}\n"
-  COMPILE_DEFINITIONS -O0 -D_FORTIFY_SOURCE=3 -Werror NO_CACHE)
-if(NOT accepts_fortify)
-  list(APPEND BOOKSTORE_TEST_OPTIONS -Wp,-U_FORTIFY_SOURCE)
-endif()
-
 # Precompiles the headers that nearly every test includes. The dev preset does not use them, so that
 # it reports missing includes.
 if(BOOKSTORE_UNITY)
+  set(BOOKSTORE_TEST_OPTIONS -O0 -fpch-preprocess)
+  # Except on Debian, glibc warns that _FORTIFY_SOURCE has no effect without optimisation.
+  try_compile(accepts_fortify SOURCE_FROM_CONTENT fortify.cc "#include <cstdio>\nint main() {}\n"
+    COMPILE_DEFINITIONS -O0 -D_FORTIFY_SOURCE=3 -Werror NO_CACHE)
+  if(NOT accepts_fortify)
+    list(APPEND BOOKSTORE_TEST_OPTIONS -Wp,-U_FORTIFY_SOURCE)
+  endif()
   file(CONFIGURE OUTPUT "${CMAKE_BINARY_DIR}/test_headers.cc" CONTENT "")
   add_library(test_headers OBJECT "${CMAKE_BINARY_DIR}/test_headers.cc")
   target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)

@@ -10,6 +10,6 @@ size_bytes=$(stat --format=%s "$library")
 echo "size of the library: $size_bytes bytes"
 ((size_bytes <= 10000000))
 
-export LD_PRELOAD=$library  # unlike LD_LIBRARY_PATH, this takes precedence over the program's RPATH
-[[ $(ldd "$1" | grep -F libicudata | awk '{ print $1 }') == "$library" ]]
+export LD_LIBRARY_PATH=${library%/*}
+ldd "$1" | grep -F "$library"
 "$1"

@@ -421,10 +421,11 @@ TEST_F(EveryCommandTest, SharedOptionsAndDurationsAreUniform) {
           << shared;
     for (const char* duration : {"--wait", "--delay", "--label-delay", "--since"}) {
       if (!accepts(name, duration) || command->get_option(duration)->get_expected() == 0) continue;
-      // The parser validates the values before it handles --help, which keeps the command from
-      // running.
-      EXPECT_EQ(run_with(name, std::string(duration) + " 5x --help"), kExitUsage) << duration;
-      EXPECT_EQ(run_with(name, std::string(duration) + " 5m --help"), kExitSuccess) << err_;
+      // The parser validates the values first. The unknown option keeps the command from running.
+      for (const std::string value : {"5x", "5m"}) {
+        EXPECT_EQ(run_with(name, duration + (" " + value) + " --no-such-option"), kExitUsage);
+        EXPECT_EQ(err_.find(duration) != std::string::npos, value == "5x") << err_;
+      }
     }
   }
 }

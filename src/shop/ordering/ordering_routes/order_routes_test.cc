@@ -91,7 +91,7 @@ TEST_F(AdminOrderRoutesTest, OrderListsAllowedActions) {
   needs_attention.mutable_order()->set_state(contracts::executor::ORDER_STATE_NEEDS_ATTENTION);
   needs_attention.set_abort_rejection("it is decided");
   describe(needs_attention);
-  EXPECT_EQ(actions(), json::Value({"retry"}));
+  EXPECT_EQ(actions(), json::Value(json::Array{"retry"}));
   describe(absl::UnavailableError("unavailable"));
   EXPECT_EQ(actions(), json::Value(json::Array()));
   EXPECT_THAT(admin_request("GET", "orders/" + order_id_).body,

@@ -69,7 +69,8 @@ TEST(Subprocess, RunsInOwnProcessGroup) {
   ASSERT_TRUE(child.ok());
   int wait_status = 0;
   ASSERT_EQ(waitpid(child->pid, &wait_status, 0), child->pid);
-  const auto finished = run_subprocess(shell("test $(ps -o pgid= -p $$) -eq $$ && echo own"));
+  const auto finished =
+      run_subprocess(shell("test $(cut -d ' ' -f 5 /proc/$$/stat) -eq $$ && echo own"));
   ASSERT_TRUE(finished.ok());
   EXPECT_EQ(finished->output, "own\n");
 }

@@ -19,6 +19,14 @@ std::string_view local_name(std::string_view name) {
   return name.substr(name.find(':') + 1);
 }
 
+size_t current_line(XML_Parser parser) {
+#if XML_MAJOR_VERSION > 2 || XML_MINOR_VERSION >= 9
+  return XML_GetCurrentLineNumber64(parser);
+#else
+  return XML_GetCurrentLineNumber(parser);
+#endif
+}
+
 }  // namespace
 
 const XmlElement* XmlElement::child(std::string_view child_name) const {
@@ -61,7 +69,7 @@ struct XmlReader::State {
     if (++depth > kXmlDepthMax) fail("elements are nested more than 100 levels deep");
     if (!account(0)) return;
     if (open.empty() && std::ranges::find(record_names, name) == record_names.end()) return;
-    XmlElement element{.name = std::string(name), .line = XML_GetCurrentLineNumber(parser.get())};
+    XmlElement element{.name = std::string(name), .line = current_line(parser.get())};
     size_t bytes = sizeof(XmlElement) + name.size();
     for (; *attributes != nullptr; attributes += 2) {
       const auto& added = element.attributes.emplace_back(local_name(attributes[0]), attributes[1]);
@@ -153,7 +161,7 @@ std::optional<XmlElement> XmlReader::next() {
 }
 
 size_t XmlReader::line() const {
-  return XML_GetCurrentLineNumber(state_->parser.get());
+  return current_line(state_->parser.get());
 }
 
 }  // namespace bookstore::markup

@@ -19,10 +19,13 @@ constexpr base::DurationMs kRequestTimeoutMs = 5'000;
 constexpr postgres::Statement kSelectUsage{
     "SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint AS commits, "
     "(SELECT sum(xact_commit)::bigint FROM pg_stat_database) AS transactions, "
-    "(SELECT wal_sync FROM pg_stat_wal) AS syncs, "
+    "current_setting('server_version_num') AS version, "
     "(pg_current_wal_insert_lsn() - '0/0')::bigint AS wal_bytes, "
     "pg_database_size(current_database()) AS size_bytes, "
     "(SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout') AS checkpoint_timeout_s"};
+constexpr postgres::Statement kSelectSyncs{
+    "SELECT sum(fsyncs)::bigint AS syncs FROM pg_stat_io WHERE object = 'wal'"};
+constexpr postgres::Statement kSelectSyncsBefore18{"SELECT wal_sync AS syncs FROM pg_stat_wal"};
 constexpr postgres::Statement kSelectConnections{
     "SELECT usename::text AS role, count(*) AS connections FROM pg_stat_activity "
     "WHERE datname IS NOT NULL AND usename IS NOT NULL GROUP BY usename"};
@@ -41,9 +44,13 @@ absl::StatusOr<PlatformSample::Database> read_database(postgres::Pool& pool,
       const auto rows,
       pool.query(kSelectUsage, {}, base::Deadline::after(clock, kRequestTimeoutMs)));
   const postgres::Row row = rows.row_or_die();
-  PlatformSample::Database database{row.int64("commits"),    row.int64("transactions"),
-                                    row.int64("syncs"),      row.int64("wal_bytes"),
-                                    row.int64("size_bytes"), row.int64("checkpoint_timeout_s")};
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto wal,
+      pool.query(row.int64("version") < 180'000 ? kSelectSyncsBefore18 : kSelectSyncs, {},
+                 base::Deadline::after(clock, kRequestTimeoutMs)));
+  PlatformSample::Database database{
+      row.int64("commits"),   row.int64("transactions"), wal.row_or_die().int64("syncs"),
+      row.int64("wal_bytes"), row.int64("size_bytes"),   row.int64("checkpoint_timeout_s")};
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto roles,
       pool.query(kSelectConnections, {}, base::Deadline::after(clock, kRequestTimeoutMs)));

@@ -34,6 +34,17 @@ locate_conda_environment() {
   [[ $CONDA_FOLDER != *[[:space:]:,\;]* ]] ||
     die "the compiler cannot run in '$CONDA_FOLDER'; set BOOKSTORE_TOOLCHAIN_DIR to a path without spaces or punctuation"
   CONDA_ENVIRONMENT=$CONDA_FOLDER/$(cat -- "$CONDA_LOCK" "$ROOT"/tools/{conda/toolchain.cmake,pgvector.sha256} | sha256sum | cut -c1-12)
+  check_conda_owner "$CONDA_ENVIRONMENT"
+}
+
+# check_conda_owner ENVIRONMENT: in a shared folder such as /tmp, another user could supply the
+# programs. The owner of the clone can already change this script.
+check_conda_owner() {
+  local unsafe
+  unsafe=$(find -H "${1%/*}" "$1" -maxdepth 0 \( -perm -o=w -o ! -uid 0 ! -uid "$EUID" ! -uid "$(stat -c %u -- "$ROOT")" \) \
+    -print -quit 2>/dev/null) || true
+  [[ -z $unsafe ]] ||
+    die "another user can change the programs in $unsafe; run './bookstore up' with BOOKSTORE_TOOLCHAIN_DIR set to a folder of your own"
 }
 
 # Each of these files is written last, so it shows that its step is complete.
@@ -65,8 +76,10 @@ install_unless() {
   [[ $INSTALL == yes ]] || die "the toolchain in $CONDA_FOLDER is incomplete; run the command without --no-install"
   local mask
   mask=$(umask)
-  umask 022
+  # Only root's services run as other users.
+  umask $((EUID == 0 ? 22 : 77))
   make_folder "$CONDA_FOLDER"
+  check_conda_owner "$CONDA_ENVIRONMENT"
   {
     if ! flock --nonblock 9; then
       log "waiting for another installation in $CONDA_FOLDER"
@@ -91,6 +104,8 @@ install_conda_packages() {
     env CONDA_PKGS_DIRS="$CONDA_FOLDER/pkgs" MAMBA_REGISTER_ENVS=false "$micromamba" create --yes --no-pyc \
     --root-prefix "$CONDA_FOLDER" --prefix "$CONDA_ENVIRONMENT" --override-channels --channel conda-forge \
     --file "$CONDA_LOCK" || die_with_conda_error "$log"
+  # micromamba ignores the umask.
+  chmod -R go-w -- "$CONDA_ENVIRONMENT" "$CONDA_FOLDER/pkgs"
   cp -- "$ROOT/tools/conda/toolchain.cmake" "$CONDA_ENVIRONMENT"
 }
 

@@ -82,6 +82,7 @@ activate_toolchain() {
   folder=$(recorded_toolchain)
   [[ $folder == /* ]] || return 0
   [[ -d $folder ]] || die "the toolchain in $folder was removed; './bookstore up' installs it again"
+  check_conda_owner "$folder"
   [[ $PATH == "$folder/bin:"* ]] || PATH=$folder/bin:$PATH
   export BOOKSTORE_POSTGRES_BIN=${BOOKSTORE_POSTGRES_BIN:-$folder/bin}
   export CMAKE_TOOLCHAIN_FILE=$folder/toolchain.cmake

@@ -59,6 +59,16 @@ class ChoiceTest(ScriptTest):
         self.assertFalse((self.root / "conda").exists())
 
 
+class InstallationTest(ScriptTest):
+    def test_folder_that_others_can_write_to_is_refused(self):
+        self.assertIn("another user", self.shell("mkdir -m 1777 conda; ./bookstore up --toolchain conda --no-install", 1))
+
+    @unittest.skipIf(os.geteuid() != 0, "changing an owner needs root")
+    def test_recorded_environment_of_another_user_is_refused(self):
+        self.assertIn("another user", self.shell("""install -D /bin/true build/release/bin/bookstore
+            install -d -o 5555 conda/planted; echo "$PWD/conda/planted" >build/toolchain; ./bookstore status""", 1))
+
+
 class FileHandler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         start = int(self.headers.get("Range", "bytes=0-")[6:-1]) if self.server.supports_ranges else 0

@@ -121,6 +121,7 @@ def test_installation_failures(plain_linux):
 
     system.run("./bookstore test script_help")
     assert "download" not in system.run("./bookstore test script_help", "--net")
+    assert system.run("find ~/.cache/bookstore ! -type l -perm /go=w") == ""
 
 
 def test_conda_without_root(plain_linux):

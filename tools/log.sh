@@ -27,7 +27,7 @@ make_folder() {
 # error may be missing from the log.
 die_if_disk_is_full() {
   local folder=${1%/*} minimum_mb=10
-  if grep -qsE 'No space left on device|Disk quota exceeded|enough free space' "$1" ||
+  if grep -qsE 'No space left on device|Disk quota exceeded|enough free space|writing received data to disk' "$1" ||
     (($(df --block-size 1M --output=avail -- "$folder" | tail -n 1) < minimum_mb)); then
     die "the disk is full (working in $folder). Free some space, then run the command again to continue"
   fi

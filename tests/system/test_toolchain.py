@@ -102,11 +102,12 @@ def test_installation_failures(plain_linux):
     system = plain_linux
     system.fails_with("cannot be reached", "--net")
 
-    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=400M", "tmpfs", system.home / ".cache"], check=True)
-    try:
-        system.fails_with("the disk is full")
-    finally:
-        subprocess.run(["umount", system.home / ".cache"], check=True)
+    for size in ("20M", "400M"):  # full while fetching the index, and while unpacking
+        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", system.home / ".cache"], check=True)
+        try:
+            system.fails_with("the disk is full")
+        finally:
+            subprocess.run(["umount", system.home / ".cache"], check=True)
 
     system.run(f"sed -i '/^zstd=/s/sha256=.*]/sha256={'0' * 64}]/' tools/conda/linux-64.lock.txt")
     system.fails_with("pinned hash")

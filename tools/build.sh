@@ -20,6 +20,8 @@ build() {
 configure() {
   [[ -f $ROOT/build/$1/build.ninja ]] && return
   log "configuring the $1 build"
+  # A failed attempt has cached its compiler and flags, which may have caused the failure.
+  rm -f -- "$ROOT/build/$1/CMakeCache.txt"
   quietly "$ROOT/build/configure-$1.log" "configuring" cmake -S "$ROOT" --preset "$1"
 }
 

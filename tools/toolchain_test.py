@@ -68,6 +68,13 @@ class InstallationTest(ScriptTest):
         self.assertIn("another user", self.shell("""install -D /bin/true build/release/bin/bookstore
             install -d -o 5555 conda/planted; echo "$PWD/conda/planted" >build/toolchain; ./bookstore status""", 1))
 
+    def test_flags_of_a_failed_configuration_are_forgotten(self):
+        shutil.copy(ROOT / "CMakePresets.json", self.root)
+        (self.root / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 3.25)\nproject(example CXX)\n")
+        configure = "source tools/log.sh; source tools/build.sh; configure release"
+        self.assertIn("configuring failed", self.shell(f"export CXXFLAGS=-bad; {configure}", 1))
+        self.shell(configure)
+
 
 class FileHandler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):

@@ -35,22 +35,32 @@ ensure_node() {
 # holds lock_web.
 ensure_web_packages() {
   local lock=$ROOT/web/package-lock.json stamp=$ROOT/web/node_modules/.installed-lock output=$ROOT/build/npm.log
+  local npm_record=$ROOT/web/node_modules/.package-lock.json
   ensure_node
+  # A developer's own `npm ci` or `npm install` counts too.
+  if [[ -e $npm_record && ! $lock -nt $npm_record && $npm_record -nt $stamp ]] && has_web_packages &>/dev/null; then
+    cp -- "$lock" "$stamp"
+  fi
   [[ ! -e $stamp || $(<"$stamp") != "$(<"$lock")" ]] || return 0
   log "downloading the web pages' npm packages (about 16 MB) into $ROOT/web/node_modules"
   mkdir -p -- "$ROOT/build"
   # On a full disk, npm truncates files with only a warning.
-  { rm -f -- "$stamp" && install_web_packages >"$output" 2>&1 </dev/null && ! grep -q ENOSPC "$output" &&
-    cp -- "$lock" "$stamp"; } ||
-    die "the web pages' npm packages were not installed: $(npm_failure $? "$output"). The next run continues; the full output is in $output"
+  rm -f -- "$stamp" && install_web_packages >"$output" 2>&1 </dev/null && ! grep -q ENOSPC "$output" &&
+    cp -- "$lock" "$stamp" && return
+  local status=$?
+  rm -f -- "$npm_record" 2>/dev/null || true
+  die "the web pages' npm packages were not installed: $(npm_failure "$status" "$output"). The next run continues; the full output is in $output"
 }
 
 install_web_packages() (
   cd -- "$ROOT/web" || exit
   npm ci --ignore-scripts --include=dev --include=optional --no-audit --no-fund --no-update-notifier --loglevel=http \
-    --fetch-timeout=60000 --fetch-retry-mintimeout=1000 --fetch-retry-maxtimeout=3000 || exit
-  # npm can succeed after a failed download, for example of esbuild's program, which is an optional package.
-  npm ls --include=dev --all >/dev/null && node_modules/.bin/esbuild --version
+    --fetch-timeout=60000 --fetch-retry-mintimeout=1000 --fetch-retry-maxtimeout=3000 && has_web_packages
+)
+
+# npm can succeed after a failed download, for example of esbuild's program, which is an optional package.
+has_web_packages() (
+  cd -- "$ROOT/web" && npm ls --include=dev --all >/dev/null && node_modules/.bin/esbuild --version
 )
 
 # npm_failure STATUS LOG: prints the cause of a failed installation and what to do.

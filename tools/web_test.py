@@ -19,6 +19,7 @@ npm() {
   mkdir -p node_modules/.bin
   echo "exit ${FAKE_ESBUILD_STATUS:-0}" >node_modules/.bin/esbuild
   chmod +x node_modules/.bin/esbuild
+  touch node_modules/.package-lock.json
 }
 """
 
@@ -59,6 +60,11 @@ class BuildWebTest(unittest.TestCase):
     def test_incomplete_installation_is_repeated_although_npm_succeeds(self):
         self.build("disk is full", FAKE_WARNING="npm warn tar TAR_ENTRY_ERROR ENOSPC")
         self.build("download failed", FAKE_ESBUILD_STATUS="1")
+        self.assertTrue(self.build())
+
+    def test_installation_by_a_developer_is_kept_until_the_lock_changes(self):
+        self.assertFalse(self.build(command='(cd "$ROOT/web"; npm ci --ignore-scripts); : >"$ROOT/calls"; build_web'))
+        self.lock.write_text("second")
         self.assertTrue(self.build())
 
     def test_old_node_is_rejected_before_a_download(self):

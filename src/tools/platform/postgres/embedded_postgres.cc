@@ -382,7 +382,8 @@ absl::Status EmbeddedPostgres::check_no_other_server() const {
 }
 
 std::string EmbeddedPostgres::url(const std::string& role, const std::string& database) const {
-  return "postgresql://" + role + "@/" + database + "?host=" + socket_.string();
+  // The port is part of the socket's name. Without it, libpq would use the caller's PGPORT.
+  return "postgresql://" + role + "@/" + database + "?port=5432&host=" + socket_.string();
 }
 
 absl::Status EmbeddedPostgres::provision(const base::Clock& clock, base::Deadline deadline) const {

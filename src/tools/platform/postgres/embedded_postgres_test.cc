@@ -40,7 +40,7 @@ class EmbeddedPostgresTest : public ::testing::Test {
     EXPECT_TRUE(database.ok()) << base::describe(database.status());
     database_.emplace(*std::move(database));
     const std::string url = database_->url("postgres", "postgres");
-    socket_ = url.substr(url.find("?host=") + 6);
+    socket_ = url.substr(url.find("&host=") + 6);
   }
   ~EmbeddedPostgresTest() override {
     database_->remove_socket_folder();
@@ -88,6 +88,15 @@ TEST_F(EmbeddedPostgresTest, OnlyTheSuperuserMayOpenAReplicationConnection) {
   };
   EXPECT_THAT(identify("postgres"), HasSubstr("systemid"));
   EXPECT_THAT(identify("bookstore"), HasSubstr("pg_hba.conf"));
+}
+
+TEST_F(EmbeddedPostgresTest, UrlOverridesTheVariablesForAnotherServer) {
+  Supervisor supervisor(logs_, clock_, random_);
+  ASSERT_TRUE(start(supervisor).ok());
+  const auto result = run_subprocess(
+      {.argv = {"/usr/bin/env", "PGPORT=1", "PGHOST=/nowhere", "PGUSER=other", "PGDATABASE=other",
+                "psql", "-Xw", database_->url("postgres", "postgres"), "-c", "SELECT"}});
+  EXPECT_TRUE(result.value().ok()) << result->output;
 }
 
 TEST_F(EmbeddedPostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {

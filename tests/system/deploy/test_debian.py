@@ -248,6 +248,8 @@ def test_backup_option_starts_and_ends_archiving(machine):
         query = f"SELECT 1 FROM operators.backup_state WHERE problem = '' AND recoverable_at > '{sql('SELECT now()')}'"
         wait_for(lambda: sql(query), "a recoverable point")
 
+    # The next test expects this file to keep its mode and owner, which its name does not suggest.
+    machine.run("echo secret | install -m 640 -o bookstore-payment /dev/stdin '/etc/bookstore/my stripe.txt'")
     machine.run("test ! -e /usr/bin/pgbackrest\n" + BACK_UP)
     wait_until_recoverable()
     machine.run("sed -i '$d' /etc/bookstore/backup.env; systemctl restart bookstore-backup")
@@ -264,7 +266,7 @@ def test_backup_option_starts_and_ends_archiving(machine):
 
 def test_repository_and_passphrase_restore_the_shop_as_a_drill_and_on_a_new_installation(machine):
     owners = "find /etc/bookstore ! -name backup.passphrase -printf '%p %u %g %m\\n' | sort"
-    before = machine.fingerprint(), machine.run(owners)
+    fingerprint, permissions = machine.fingerprint(), machine.run(owners).splitlines()
     machine.run(f"install -m 600 {SECRETS}/backup.passphrase passphrase")
     drill = machine.run(RESTORE.replace("--take-over", "--state /srv/drill") + "bookstore down --state /srv/drill")
     assert "The drill succeeded" in drill
@@ -275,7 +277,8 @@ def test_repository_and_passphrase_restore_the_shop_as_a_drill_and_on_a_new_inst
                 "pg_dropcluster --stop $version main; rm -rf /var/lib/postgresql/$version\n"
                 "pg_createcluster --start $version main\n" + INSTALL)
     assert "has taken over" in machine.run(RESTORE)
-    assert (machine.fingerprint(), machine.run(owners)) == before
+    assert machine.fingerprint() == fingerprint
+    assert machine.run(owners).splitlines() == permissions
     machine.buy()
     wait_for(lambda: machine.run("find /mnt/bookstore -name '00000002*.backup'"), "a base backup of the new timeline")
 

@@ -1,7 +1,13 @@
 #include "platform/backup/saved_files.h"
 
-#include <algorithm>
+#include <grp.h>
+#include <pwd.h>
+#include <sys/stat.h>
 
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_format.h"
 #include "base/bytes.h"
 #include "base/file.h"
 #include "base/status.h"
@@ -82,6 +88,36 @@ class FileCollector {
   absl::Status error_;
 };
 
+// Returns "USER:GROUP" by name, because the ids differ on another machine. An id without a name
+// becomes root.
+std::string owner_names(const struct stat& status) {
+  std::string buffer(size_t{64} << 10, '\0');
+  passwd user_entry{}, *user = nullptr;
+  getpwuid_r(status.st_uid, &user_entry, buffer.data(), buffer.size(), &user);
+  const std::string user_name = user != nullptr ? user->pw_name : "root";
+  group group_entry{}, *found = nullptr;
+  getgrgid_r(status.st_gid, &group_entry, buffer.data(), buffer.size(), &found);
+  return user_name + ":" + (found != nullptr ? found->gr_name : "root");
+}
+
+// Returns "MODE USER:GROUP PATH" and a NUL for each file under etc/ and each of its folders.
+std::string list_permissions(const SavedFiles& files, const fs::path& folder) {
+  std::set<fs::path> paths;
+  for (const auto& [name, text] : files) {
+    if (!name.starts_with("etc/")) continue;
+    for (fs::path path = name; !path.empty(); path = path.parent_path())
+      paths.insert(path.lexically_relative("etc"));
+  }
+  std::string list;
+  for (const fs::path& path : paths) {
+    struct stat status {};
+    if (stat((folder / path).c_str(), &status) != 0) continue;
+    absl::StrAppendFormat(&list, "%o %s %s%c", status.st_mode & 0777, owner_names(status),
+                          path.string(), '\0');
+  }
+  return list;
+}
+
 // Returns the relative path of the copy of the option's file or folder, or "" for other options.
 fs::path saved_path(const std::string& option, const std::vector<std::string>& values) {
   const configuration::TableOption* const row = find_setting(option);
@@ -148,6 +184,7 @@ absl::StatusOr<SavedFiles> collect_package_files(const fs::path& folder) {
   BOOKSTORE_ASSIGN_OR_RETURN(SavedFiles files, collector.take());
   if (!keys::PlatformKey::parse(files["platform.key"]))
     return absl::DataLossError("the platform key in " + folder.string() + " is damaged");
+  files["etc.permissions"] = list_permissions(files, folder);
   return files;
 }
 

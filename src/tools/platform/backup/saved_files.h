@@ -16,7 +16,7 @@ namespace bookstore::platform {
 // Contents by relative path:
 //   platform.key, fraud.key, admin.token
 //   bookstore.toml, settings/OPTION/...   with `up`: its options, and the files that they name
-//   etc/...                               with the Debian package: /etc/bookstore
+//   etc/..., etc.permissions              with the Debian package: /etc/bookstore
 using SavedFiles = std::map<std::string, std::string>;
 
 // These read the files of a shop. They fail if a key is missing or the files exceed 32 MiB.

@@ -49,16 +49,22 @@ install_database() {
   echo 'archive_mode = on' >"/etc/postgresql/$VERSION/$CLUSTER/conf.d/bookstore-backup.conf"
 }
 
+# Reads the backup's list of modes and owners. The files arrive private.
+restore_permissions() {
+  local mode owner path
+  while read -r -d '' mode owner path; do
+    chown "$owner" "/etc/bookstore/$path" 2>/dev/null ||
+      echo "WARNING: /etc/bookstore/$path now belongs to root, because $owner does not exist here." >&2
+    chmod "$mode" "/etc/bookstore/$path"
+  done
+}
+
 install_files() {
   # A log of the same shop identifies later orders.
   cmp --silent {"$1/etc",/etc/bookstore}/secrets/ca.pem || move_aside $RAFT_LOG
   move_aside /etc/bookstore
   mv -T "$1/etc" /etc/bookstore
-  # The backup has no modes or owners, and its files arrive private. The steps of a first installation set the owners.
-  find /etc/bookstore -regextype egrep -type f \( -name ca.pem -o ! -iregex '.*(key|secret|pass|token|\.env).*' \) \
-    -exec chmod 644 {} +
-  chmod 700 /etc/bookstore/secrets/*/
-  "$(dpkg-query --control-path bookstore postinst)" configure >/dev/null
+  restore_permissions <"$1/etc.permissions"
   sed -i '/^BOOKSTORE_BACKUP_REPOSITORY=/d' /etc/bookstore/backup.env
   printf '\nBOOKSTORE_BACKUP_REPOSITORY="%s"\n' "$2" >>/etc/bookstore/backup.env
 }

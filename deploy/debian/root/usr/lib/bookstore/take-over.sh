@@ -15,6 +15,7 @@ die() {
 }
 
 find_cluster() {
+  [[ -e $1/etc.permissions ]] || die "the backup is from an earlier version of the package; install that version to restore it"
   VERSION=$(<"$1/postgres/data/PG_VERSION")
   PORT=$(sed -En 's|^BOOKSTORE_DATABASE=.*:([0-9]+)/.*|\1|p' "$1/etc/bookstore.env" | tail -n 1)
   : "${PORT:=5432}"

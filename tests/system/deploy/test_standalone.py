@@ -99,7 +99,7 @@ class Installation:
                         "--locale=C.UTF-8", "--auth-host=scram-sha-256", "--auth-local=trust"],
                        cwd=self.home, check=True, capture_output=True)
         self.postgres = subprocess.Popen(
-            [*AS_NOBODY, programs / "postgres", "-D", data, "-h", DATABASE_HOST, "-p", "15432", "-k", data, "-F",
+            [*AS_NOBODY, programs / "postgres", "-D", data, "-h", DATABASE_HOST, "-p", "15432", "-k", data,
              "-N", "200"], cwd=self.home, stderr=subprocess.DEVNULL)
         wait_for(lambda: subprocess.run(["pg_isready", "-qh", data, "-p", "15432"]).returncode == 0, "PostgreSQL")
         password = (self.home / "secrets" / "database" / "owner.password").read_text()

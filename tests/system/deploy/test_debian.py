@@ -279,6 +279,7 @@ def test_repository_and_passphrase_restore_the_shop_as_a_drill_and_on_a_new_inst
     assert "has taken over" in machine.run(RESTORE)
     assert machine.fingerprint() == fingerprint
     assert machine.run(owners).splitlines() == permissions
+    machine.run("rm '/etc/bookstore/my stripe.txt'")
     machine.buy()
     wait_for(lambda: machine.run("find /mnt/bookstore -name '00000002*.backup'"), "a base backup of the new timeline")
 

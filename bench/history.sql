@@ -93,11 +93,11 @@ FROM clone c JOIN inventory.participant p ON p.order_id = c.original_id WHERE sh
 
 -- The sold copies become part of each book's first delivery.
 WITH sold AS (
-  SELECT book_id, sum(quantity) AS copies FROM clone c JOIN orders.order_line l ON l.order_id = c.original_id
-  GROUP BY book_id),
+  SELECT book_id, sum(quantity) AS copies, sum(quantity * shipped::int) AS shipped
+  FROM clone c JOIN orders.order_line l ON l.order_id = c.original_id GROUP BY book_id),
 stock AS (
-  UPDATE inventory.stock s SET initial = initial + copies, sold = s.sold + copies FROM sold
-  WHERE s.book_id = sold.book_id)
+  UPDATE inventory.stock s SET initial = initial + copies, sold = s.sold + copies, fulfilled = fulfilled + shipped
+  FROM sold WHERE s.book_id = sold.book_id)
 UPDATE inventory.adjustment a SET change = change + sold.copies FROM sold
 WHERE a.book_id = sold.book_id
   AND adjustment_id = (SELECT min(adjustment_id) FROM inventory.adjustment WHERE book_id = sold.book_id);

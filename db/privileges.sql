@@ -38,16 +38,16 @@ GRANT USAGE ON SCHEMA catalogue, orders, operators, executor, inventory, payment
   TO :"orchestrator";
 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA catalogue, orders TO :"orchestrator";
 GRANT USAGE ON ALL SEQUENCES IN SCHEMA catalogue, orders TO :"orchestrator";
-GRANT SELECT ON executor.published_cluster, inventory.published_stock, inventory.published_counts
-  TO :"orchestrator";
+GRANT SELECT ON executor.published_cluster, inventory.published_stock, inventory.published_counts,
+  inventory.published_shortfalls TO :"orchestrator";
 GRANT SELECT ON fraud.published_records TO :"orchestrator";
 GRANT SELECT (order_id, provider, intent_id) ON payment.published_payments TO :"orchestrator";
 GRANT SELECT ON payment.published_discrepancies, payment.published_resolutions TO :"orchestrator";
-GRANT EXECUTE ON FUNCTION orders.request_refund_sync, inventory.restock TO :"orchestrator";
+GRANT EXECUTE ON FUNCTION orders.request_refund_sync, inventory.adjust_stock TO :"orchestrator";
 GRANT SELECT ON operators.token, operators.backup_state TO :"orchestrator";
 GRANT SELECT, INSERT ON operators.audit_entry, operators.ended_session TO :"orchestrator";
 GRANT EXECUTE ON FUNCTION catalogue.refresh_vocabulary, operators.register_file_token,
-  operators.delete_expired, inventory.import_stock, inventory.sold_before, payment.forget_cards,
+  operators.delete_expired, inventory.import_stock, payment.forget_cards,
   payment.try_writes_as_owner, suggestions.forget_purchases TO :"orchestrator";
 
 -- Order executor.

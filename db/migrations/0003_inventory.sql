@@ -2,19 +2,22 @@
 -- refer to docs/protocol.md.
 CREATE SCHEMA inventory;
 
--- A stock count includes held copies and excludes sold ones. If it is below `held`, then `free` is
--- negative and the book cannot be ordered.
+-- free = on_hand - committed (docs/adr/0126). It is negative if orders need more copies than there
+-- are, and on_hand is negative if more were shipped than counted. Pages and exports show 0 instead.
 CREATE TABLE inventory.stock (
-  book_id    text   COLLATE "C" PRIMARY KEY,        -- rows are locked in this order (P4)
-  listed     bigint NOT NULL CHECK (listed >= 0),   -- the quantity in the last import that had one
-  initial    bigint NOT NULL CHECK (initial >= 0),  -- the sum of the book's adjustments
+  book_id    text   COLLATE "C" PRIMARY KEY,       -- rows are locked in this order (P4)
+  listed     bigint NOT NULL CHECK (listed >= 0),  -- the quantity of the last count
+  initial    bigint NOT NULL,                      -- the sum of the book's adjustments
   held       bigint NOT NULL DEFAULT 0 CHECK (held >= 0),
   sold       bigint NOT NULL DEFAULT 0 CHECK (sold >= 0),
+  fulfilled  bigint NOT NULL DEFAULT 0,            -- sold, and then shipped or refunded unshipped
+  on_hand    bigint GENERATED ALWAYS AS (initial - fulfilled) STORED,
+  committed  bigint GENERATED ALWAYS AS (held + sold - fulfilled) STORED,
   free       bigint GENERATED ALWAYS AS (initial - held - sold) STORED,
-  counted_at timestamptz                            -- of the last count; NULL if there was none
+  counted_at timestamptz                           -- of the last count; NULL if there was none
 );
 
--- Only a count may make `free` negative. An order may not.
+-- Only an adjustment may make `free` negative. An order may not.
 CREATE FUNCTION inventory.guard_stock() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
   RAISE EXCEPTION 'no copy of % is free', NEW.book_id USING ERRCODE = 'check_violation';
@@ -24,21 +27,24 @@ CREATE TRIGGER guard BEFORE UPDATE ON inventory.stock FOR EACH ROW
   WHEN (NEW.held + NEW.sold > OLD.held + OLD.sold AND NEW.initial < NEW.held + NEW.sold)
   EXECUTE FUNCTION inventory.guard_stock();
 
--- Every change of stock.initial: a count, or the restock of a refund.
+-- Every change of stock.initial or stock.fulfilled.
 CREATE TABLE inventory.adjustment (
   book_id       text   COLLATE "C" NOT NULL,
   adjustment_id bigint GENERATED ALWAYS AS IDENTITY,
-  copies        bigint NOT NULL CHECK (copies >= 0),  -- counted or restocked
-  counted_at    timestamptz NOT NULL,
-  sold_since    bigint NOT NULL,  -- between counted_at and recorded_at, net of restocks
-  change        bigint NOT NULL CHECK (change <> 0),
+  cause         text   NOT NULL CHECK (cause IN ('count', 'shipment', 'refund', 'never_sent', 'lost')),
+  reference     text   CHECK ((reference IS NULL) = (cause = 'count')),  -- a shipment or refund
+  copies        bigint NOT NULL,  -- counted, or else added to those on hand
+  occurred_at   timestamptz NOT NULL,
+  change        bigint NOT NULL,  -- of stock.initial
   free_after    bigint NOT NULL,
   recorded_at   timestamptz NOT NULL DEFAULT now(),
-  refund_id     text,             -- NULL for a count
   PRIMARY KEY (book_id, adjustment_id)
 );
-CREATE UNIQUE INDEX adjustment_by_refund ON inventory.adjustment (book_id, refund_id)
-  WHERE refund_id IS NOT NULL;
+CREATE UNIQUE INDEX adjustment_by_reference ON inventory.adjustment (reference, book_id, cause)
+  WHERE reference IS NOT NULL;
+CREATE INDEX adjustment_by_time ON inventory.adjustment (book_id, occurred_at) WHERE cause <> 'count';
+-- An index on stock.free would prevent heap-only updates.
+CREATE INDEX adjustment_with_shortfall ON inventory.adjustment (book_id) WHERE free_after < 0;
 
 -- The highest Raft term received (docs/adr/0008). Every call locks the row FOR SHARE, so raising
 -- the term waits for the calls of the old term, and none of them commits afterwards.
@@ -96,78 +102,78 @@ $$;
 
 -- Functions for the orchestrator.
 
--- Returns the copies sold up to `moment`, for each book that has sales. An import calls it once and
--- passes the result to import_stock().
-CREATE FUNCTION inventory.sold_before(moment timestamptz)
-RETURNS TABLE (book_id text, sold bigint)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  SELECT stock.book_id, stock.sold - coalesce(since.sold, 0)::bigint
-  FROM inventory.stock LEFT JOIN (
-    SELECT line.book_id, sum(line.quantity) AS sold
-    FROM inventory.participant p, unnest(p.book_ids, p.quantities) AS line (book_id, quantity)
-    WHERE p.state = 'committed' AND p.changed_at > moment
-    GROUP BY line.book_id) since ON since.book_id = stock.book_id
-  WHERE stock.sold > 0
-$$;
-
--- Applies the stock counts of an import, in the importer's transaction. Imports must not overlap.
--- `numbers` has -1 for a book that was not counted. Unless `recount` is set, a number equal to that
--- of the last import is ignored, so that importing a file again does not restore sold copies. A count
--- is corrected for the sales and restocks since `counted_at`. Returns the counted and the new books;
--- free_before is NULL for a new one.
+-- Applies stock counts in the caller's transaction. Calls must not overlap. `numbers` are the copies
+-- on hand at `counted_at`, or -1 for a book that was not counted. Unless `recount` is set, a number
+-- equal to the last count can only lower the stock, so that importing a file again does not restore
+-- shipped copies. Returns the counted and the new books; free_before is NULL for a new one.
 CREATE FUNCTION inventory.import_stock(
-  book_ids text[], numbers bigint[], sold_before bigint[] DEFAULT NULL,
-  counted_at timestamptz DEFAULT NULL, recount boolean DEFAULT false)
+  book_ids text[], numbers bigint[], counted_at timestamptz DEFAULT NULL, recount boolean DEFAULT false)
 RETURNS TABLE (book_id text, free_before bigint, free_after bigint)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
+DECLARE
+  moment timestamptz;
 BEGIN
-  -- Locks in the order of rule P4. The next statement sees the changes of earlier lock holders.
+  -- Locks in the order of rule P4. The next statements see the changes of earlier lock holders.
   PERFORM FROM inventory.stock s WHERE s.book_id = ANY (book_ids) ORDER BY s.book_id FOR UPDATE;
+  moment := least(import_stock.counted_at, clock_timestamp());
   RETURN QUERY
   WITH counted AS (
     SELECT i.book_id, greatest(i.number, 0) AS copies, s.free, coalesce(s.initial, 0) AS initial,
-           coalesce(s.sold, 0) AS sold,
-           greatest(coalesce(s.sold - i.sold_before, 0), 0) - (
-             SELECT coalesce(sum(a.change), 0)::bigint FROM inventory.adjustment a
-             WHERE a.book_id = i.book_id AND a.refund_id IS NOT NULL
-               AND a.counted_at > import_stock.counted_at) AS sold_since,
-           CASE WHEN i.number >= 0 THEN coalesce(import_stock.counted_at, now()) END AS at
-    FROM unnest(book_ids, numbers, sold_before) AS i (book_id, number, sold_before)
+           present.on_hand - coalesce(s.on_hand, 0) AS change,
+           CASE WHEN i.number >= 0 THEN moment END AS at
+    FROM unnest(book_ids, numbers) AS i (book_id, number)
     -- The second condition finds the rows by their key, however large the shop is.
     LEFT JOIN inventory.stock s ON s.book_id = i.book_id AND s.book_id = ANY (book_ids)
-    WHERE s.book_id IS NULL OR (i.number >= 0 AND (i.number <> s.listed OR recount))),
+    CROSS JOIN LATERAL (
+      SELECT greatest(i.number, 0) + coalesce(sum(a.copies), 0)::bigint AS on_hand
+      FROM inventory.adjustment a
+      WHERE a.book_id = s.book_id AND a.cause <> 'count' AND a.occurred_at > moment) present
+    WHERE s.book_id IS NULL
+       OR (i.number >= 0 AND (recount OR i.number <> s.listed OR present.on_hand < s.on_hand))),
   stored AS (
     INSERT INTO inventory.stock AS stock (book_id, listed, initial, counted_at)
-    SELECT c.book_id, c.copies, c.copies - c.sold_since + c.sold, c.at
+    SELECT c.book_id, c.copies, c.initial + c.change, c.at
     FROM counted c ORDER BY c.book_id COLLATE "C"
     ON CONFLICT (book_id) DO UPDATE
       SET listed = excluded.listed, initial = excluded.initial, counted_at = excluded.counted_at
-    RETURNING stock.book_id, stock.initial, stock.free),
+    RETURNING stock.book_id, stock.free),
   noted AS (
-    INSERT INTO inventory.adjustment (book_id, copies, counted_at, sold_since, change, free_after)
-    SELECT c.book_id, c.copies, coalesce(c.at, now()), c.sold_since,
-           stored.initial - c.initial, stored.free
-    FROM counted c JOIN stored ON stored.book_id = c.book_id WHERE stored.initial <> c.initial)
+    INSERT INTO inventory.adjustment (book_id, cause, copies, occurred_at, change, free_after)
+    SELECT c.book_id, 'count', c.copies, moment, c.change, stored.free
+    FROM counted c JOIN stored ON stored.book_id = c.book_id WHERE c.change <> 0)
   SELECT c.book_id, c.free, stored.free
   FROM counted c JOIN stored ON stored.book_id = c.book_id;
 END
 $$;
 
--- Returns the copies of a refund to stock (B6). The books must be distinct and the quantities
--- positive. A second call for the same refund and book violates adjustment_by_refund.
-CREATE FUNCTION inventory.restock(refund text, book_ids text[], quantities bigint[]) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+-- Adds to the copies on hand and to those committed (B6). The books must be distinct. A second call
+-- for the same cause, reference and book violates adjustment_by_reference.
+--
+-- A parcel that was never sent was in the building all along. Its adjustment therefore has the time
+-- of its shipment, and adds no copies to a count that was taken since.
+CREATE FUNCTION inventory.adjust_stock(
+  cause text, reference text, book_ids text[], on_hand_changes bigint[], committed_changes bigint[])
+RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_variable
+DECLARE
+  shipped_at timestamptz;
 BEGIN
   PERFORM FROM inventory.stock WHERE book_id = ANY (book_ids) ORDER BY book_id FOR UPDATE;  -- P4
-  WITH raised AS (
-    UPDATE inventory.stock s SET initial = s.initial + line.quantity
-    FROM unnest(book_ids, quantities) AS line (book_id, quantity)
-    WHERE s.book_id = line.book_id AND s.book_id = ANY (book_ids)
-    RETURNING s.book_id, line.quantity, s.free)
-  INSERT INTO inventory.adjustment (book_id, copies, counted_at, sold_since, change, free_after,
-                                    refund_id)
-  SELECT book_id, quantity, clock_timestamp(), 0, quantity, free, refund FROM raised;
+  IF cause = 'never_sent' THEN
+    SELECT a.occurred_at INTO shipped_at FROM inventory.adjustment a WHERE a.reference = reference;
+  END IF;
+  WITH lines AS (
+    SELECT line.*, CASE WHEN s.counted_at >= shipped_at THEN 0 ELSE line.on_hand END - line.committed AS change
+    FROM unnest(book_ids, on_hand_changes, committed_changes) AS line (book_id, on_hand, committed)
+    JOIN inventory.stock s ON s.book_id = line.book_id AND s.book_id = ANY (book_ids)),
+  adjusted AS (
+    UPDATE inventory.stock s SET initial = s.initial + line.change, fulfilled = s.fulfilled - line.committed
+    FROM lines line WHERE s.book_id = line.book_id AND s.book_id = ANY (book_ids)
+    RETURNING s.book_id, line.on_hand, line.change, s.free)
+  INSERT INTO inventory.adjustment (book_id, cause, reference, copies, occurred_at, change, free_after)
+  SELECT book_id, cause, reference, on_hand, (SELECT coalesce(shipped_at, clock_timestamp())), change, free
+  FROM adjusted;
 END
 $$;
 
@@ -176,7 +182,13 @@ $$;
 CREATE VIEW inventory.published_stock AS
   SELECT book_id, free FROM inventory.stock;
 CREATE VIEW inventory.published_counts AS
-  SELECT book_id, free, listed, counted_at FROM inventory.stock;
+  SELECT book_id, greatest(on_hand, 0) AS on_hand, committed, greatest(free, 0) AS available, listed,
+         counted_at
+  FROM inventory.stock;
+CREATE VIEW inventory.published_shortfalls AS
+  SELECT book_id, on_hand, committed FROM inventory.published_counts
+  WHERE committed > on_hand
+    AND book_id = ANY (ARRAY(SELECT DISTINCT book_id FROM inventory.adjustment WHERE free_after < 0));
 CREATE VIEW inventory.published_holds AS
   SELECT order_id, state, reason, fencing_token, changed_at FROM inventory.participant;
 
@@ -201,7 +213,7 @@ CREATE VIEW inventory.published_audit AS
   FROM counted
   WHERE (free + held + sold = counted_in AND least(held, sold) >= 0) IS NOT TRUE
   UNION ALL
-  -- The last count may have made `free` negative, but no order may have lowered it since.
+  -- The last adjustment may have made `free` negative, but no order may have lowered it since.
   SELECT 'oversold', s.book_id, format('at least %s free', least(0, last.free_after)),
          format('%s', s.free)
   FROM inventory.stock s CROSS JOIN LATERAL (

@@ -34,7 +34,7 @@ constexpr postgres::Statement kRefundedAmounts{
     "WHERE order_id = $1 AND outcome <> 'declined'"};
 constexpr postgres::Statement kRestockedCopies{
     "SELECT string_agg(change::text, ' ') AS value FROM inventory.adjustment "
-    "JOIN orders.refund r ON r.refund_id = adjustment.refund_id WHERE order_id = $1"};
+    "JOIN orders.refund r ON r.refund_id = adjustment.reference WHERE order_id = $1"};
 constexpr postgres::Statement kUnsentCount{
     "SELECT ((SELECT count(*) FROM orders.change WHERE order_id = $1 AND position IS NULL) + "
     " (SELECT count(*) FROM orders.message WHERE order_id = $1 AND status = 'pending'))::text "

@@ -95,6 +95,9 @@ function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) 
   return { currency: currencyOf(texts), unsaved, people, setPeople, failure, saving, save, field };
 }
 
+const stockHint = ({ on_hand, committed, available }: BookRecord) =>
+  `${on_hand} on hand, ${committed} to ship, ${available} available. Count the unshipped copies too, or leave empty.`;
+
 // `children` are further buttons. `onReload` replaces the form with the stored book.
 export function BookForm({ book, onSaved, onReload, children }: { book: BookRecord; onSaved: (book: BookRecord) => void; onReload?: () => void; children: ReactNode }) {
   const { currency, unsaved, people, setPeople, failure, saving, save, field } = useBookForm(book, onSaved);
@@ -109,7 +112,7 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
       <Group name="Offer">
         {field('price/minor', currency ? `Price in ${currency}` : 'Price', { inputMode: 'decimal' })}
         {field('price/currency', 'Currency code', { hint: 'Such as EUR or USD.' })}
-        {field('stock', 'Current stock count', { inputMode: 'numeric', hint: adding ? 'Copies on the shelf.' : 'Leave empty to keep the stock.' })}
+        {field('stock', 'Current stock count', { inputMode: 'numeric', hint: adding ? 'Copies on hand.' : stockHint(book) })}
         {field('condition', 'Condition', { choices: CONDITIONS })}
         {field('condition_note', 'Note on this copy', { rows: 2, wide: true, hint: 'Shoppers see it.' })}
         {field('supplier_availability', 'At the supplier', { choices: AVAILABILITIES })}

@@ -9,7 +9,7 @@ import { NeedsScope } from './session';
 const BYTES_MAX = 4 << 20;  // Must match the server's kImportBytesMax.
 
 // The bytes are read once, so that the import sends exactly what the dry run has checked. The
-// modification time is the time of the stock count, so that the server subtracts later sales.
+// modification time is the time of the stock count, so that the server subtracts later shipments.
 interface Upload { name: string; bytes: ArrayBuffer; countedAtMs: number }
 
 async function send({ bytes, countedAtMs }: Upload, settings: string, dryRun: boolean): Promise<Report> {
@@ -91,7 +91,7 @@ function Export() {
   const { download, busy, status } = useDownload();
   return <>
     <h2>Export</h2>
-    <p>Every book with its current stock. You can edit the file and import it again; copies sold meanwhile stay sold.</p>
+    <p>Every book with its copies on hand. You can edit the file and import it again; copies sold meanwhile stay sold.</p>
     <p className="actions"><button className="button second" aria-disabled={busy} onClick={() => download('/admin/v1/catalogue/export', 'catalogue.csv')}>Export as CSV</button></p>
     <p role="status">{status}</p>
   </>;

@@ -65,7 +65,7 @@ constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE inventory.participant AS row SET state = moved.to_state, "
     "fencing_token = $1::bigint,"
     "  clock = moved.clock,"
-    // The stock import reads changed_at as the time of sale, so a retry must not advance it.
+    // changed_at is the time of the transition, so a retry must not advance it.
     "  changed_at = CASE WHEN row.state = moved.to_state THEN row.changed_at ELSE now() END "
     "FROM inventory.fencing_token, unnest($2::text[], $3::text[], $4::text[], $5::bytea[])"
     "  AS moved (order_id, from_state, to_state, clock) "

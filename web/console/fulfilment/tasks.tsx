@@ -3,7 +3,7 @@ import { useEffect } from 'react';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import { LoadError } from '../components';
-import { count, date, shortId } from '../format';
+import { count, date, plural, shortId } from '../format';
 import type { MessageList } from '../messages/message_list';
 import { useResource } from '../requests';
 
@@ -31,7 +31,7 @@ export function Tasks() {
     return () => clearInterval(timer);
   }, []);
   const failedCount = failed.data?.items.length ?? 0;
-  const nothing = tasks && failed.data && tasks.to_pack + tasks.in_review + tasks.needs_attention + tasks.items.length + failedCount === 0;
+  const nothing = tasks && failed.data && tasks.to_pack + tasks.in_review + tasks.needs_attention + tasks.items.length + tasks.shortfalls.length + failedCount === 0;
   return (
     <section className="tasks" aria-labelledby="tasks-title" aria-busy={!tasks && !error}>
       <h2 id="tasks-title">To do</h2>
@@ -45,6 +45,11 @@ export function Tasks() {
         </ul>
         <ul className="single">{tasks.items.map(({ id, task, since }, i) => (
           <li key={i}><Link href={`/console/orders/${id}`}>{ORDER_TASKS[task]}: order {shortId(id)}</Link> <span className="soft nowrap">since {date(since)}</span></li>
+        ))}{tasks.shortfalls.map(({ book_id, title, on_hand, committed }) => (
+          <li key={book_id}>
+            <Link href="/console/packing">Obtain or refund {plural(committed - on_hand, 'missing copy', 'missing copies')}: <bdi>{title}</bdi></Link>{' '}
+            <span className="soft nowrap">{count(on_hand)} on hand, {count(committed)} to ship</span>
+          </li>
         ))}</ul>
       </>}
       <LoadError error={error || failed.error} retry={refresh} />

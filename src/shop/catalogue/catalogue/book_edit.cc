@@ -17,17 +17,18 @@ constexpr postgres::Statement kClearCover{"DELETE FROM catalogue.cover WHERE boo
 
 postgres::Statement editable_statement() {
   static const std::string sql =
-      "SELECT c.url, s.free, " + std::string(Store::read_columns()) +
+      "SELECT c.url, s.on_hand, s.committed, s.available, " + std::string(Store::read_columns()) +
       "FROM catalogue.book b LEFT JOIN catalogue.cover c USING (book_id) "
-      "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = $1";
+      "LEFT JOIN inventory.published_counts s USING (book_id) WHERE b.book_id = $1";
   return {sql};
 }
 
 absl::StatusOr<std::optional<EditableBook>> editable_of(
     const absl::StatusOr<postgres::Result>& rows) {
   return postgres::maybe_one<EditableBook>(rows, [](const postgres::Row& row) {
+    const auto copies = [&](const char* column) { return row.maybe_int64(column).value_or(0); };
     return EditableBook{Store::read_book(row), std::string(row.raw("url")),
-                        row.maybe_int64("free")};
+                        copies("on_hand"), copies("committed"), copies("available")};
   });
 }
 

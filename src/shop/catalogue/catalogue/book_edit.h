@@ -17,7 +17,8 @@ namespace bookstore::catalogue {
 struct EditableBook {
   ListedBook listed;
   std::string cover_url;             // Empty if the book has none.
-  std::optional<int64_t> available;  // Unreserved copies; nullopt without a stock row.
+  // Numbers of copies (ADR 126). None is negative.
+  int64_t on_hand = 0, committed = 0, available = 0;
 };
 
 struct EditResult {

@@ -180,7 +180,9 @@ void validate_record(RecordReader& reader, catalogue::BookRow& row) {
 json::Object book_record_json(const catalogue::EditableBook& book) {
   json::Object record = book_fields_json(book.listed.book);
   if (!book.cover_url.empty()) record["cover_url"] = book.cover_url;
-  if (book.available) record["available"] = *book.available;
+  record["on_hand"] = book.on_hand;
+  record["committed"] = book.committed;
+  record["available"] = book.available;
   record["revision"] = book.listed.revision;
   return record;
 }
@@ -192,7 +194,7 @@ catalogue::BookRow read_book_record(const json::Value& record, const std::string
   if (!record.is_object()) return row;
   read_plain_members(reader, row);
   read_nested_members(reader, row.book, errors);
-  for (const char* read_only : {"available", "revision"}) reader.integer(read_only);
+  for (const char* read_only : {"on_hand", "committed", "available", "revision"}) reader.integer(read_only);
   reader.reject_unknown_members();
   if (row.book.id.empty()) row.book.id = path_id;
   if (!path_id.empty() && row.book.id != path_id)

@@ -154,8 +154,8 @@ constexpr api::Route kImportBooks{
          {"dry_run", R"({"type": "boolean", "default": false})",
           "Reports the changes without applying them."},
          {"counted_at_ms", R"({"type": "integer", "minimum": 1})",
-          "The time of the stock count, in Unix milliseconds. Copies sold since then are "
-          "subtracted. Defaults to the current time."},
+          "The time of the stock count, in Unix milliseconds. Later shipments and returns "
+          "adjust it. Defaults to the current time."},
          {"currency", "string",
           "The ISO 4217 currency of prices that do not specify one, and the choice among prices in "
           "several currencies."},

@@ -48,6 +48,11 @@ constexpr postgres::Statement kTasks{R"(
      WHERE status = 'open' ORDER BY 3 LIMIT $1)
   ) task (order_id, kind, since) GROUP BY order_id, kind ORDER BY 3, order_id, kind)"};
 
+constexpr postgres::Statement kShortfalls{R"(
+  SELECT book_id, on_hand, committed, coalesce(
+    (SELECT title FROM catalogue.book b WHERE b.book_id = s.book_id), book_id) AS title
+  FROM inventory.published_shortfalls s ORDER BY book_id LIMIT $1)"};
+
 }  // namespace
 
 absl::StatusOr<std::vector<ids::OrderId>> list_orders_to_pack(postgres::Pool& pool,
@@ -77,6 +82,7 @@ absl::StatusOr<Tasks> read_tasks(postgres::Pool& pool, base::Deadline deadline) 
   BOOKSTORE_ASSIGN_OR_RETURN(const auto counts, pool.query(kTaskCounts, {kTaskCountMax}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kTasks, {kTasksPerKindMax}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(Tasks tasks, postgres::one<Tasks>(counts));
+  BOOKSTORE_ASSIGN_OR_RETURN(tasks.shortfalls, postgres::all<Shortfall>(pool.query(kShortfalls, {kTasksPerKindMax}, deadline)));
   // A task whose time is damaged must still be shown.
   postgres::read_each(rows, [&](const postgres::Row& row) {
     tasks.orders.push_back(postgres::as<Tasks::Task>(row));

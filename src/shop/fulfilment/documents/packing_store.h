@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
+#include "base/describe.h"
 #include "documents/documents.h"
 #include "ids/ids.h"
 #include "postgres/pool.h"
@@ -28,6 +29,14 @@ absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
 inline constexpr int64_t kTaskCountMax = 10'000;
 inline constexpr int64_t kTasksPerKindMax = 100;
 
+// A book of which unshipped orders need more copies than there are.
+struct Shortfall {
+  std::string book_id;
+  std::string title;  // The id, if the book has left the catalogue.
+  int64_t on_hand = 0, committed = 0;
+};
+BOOST_DESCRIBE_STRUCT(Shortfall, (), (book_id, title, on_hand, committed))
+
 struct Tasks {
   struct Task {
     std::string order_id;
@@ -39,6 +48,7 @@ struct Tasks {
   int64_t to_pack = 0, in_review = 0, needs_attention = 0;
   // The oldest kTasksPerKindMax of each kind, oldest first. An order appears once per kind.
   std::vector<Task> orders;
+  std::vector<Shortfall> shortfalls;  // At most kTasksPerKindMax.
 };
 
 absl::StatusOr<Tasks> read_tasks(postgres::Pool& pool, base::Deadline deadline);

@@ -152,7 +152,7 @@ constexpr Statement kStoreRefundPart{
     "goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor) "
     "VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (refund_id, book_id) DO UPDATE "
     "SET goods_minor = $6, goods_tax_minor = $7, delivery_minor = $8, delivery_tax_minor = $9"};
-constexpr Statement kRestock{"SELECT inventory.restock($1, $2::text[], $3::bigint[])"};
+constexpr Statement kAdjustStock{"SELECT inventory.adjust_stock($1, $2, $3::text[], $4::bigint[], $5::bigint[])"};
 constexpr Statement kRequestSync{"SELECT orders.request_refund_sync($1)"};
 constexpr Statement kDeleteUnmatched{
     "DELETE FROM orders.unmatched_refund WHERE order_id = $1 AND provider_refund_id = $2"};
@@ -192,15 +192,30 @@ void store_parts(Change& change, const Refund& refund) {
   }
 }
 
-void restock(Change& change, const Refund& refund) {
+// An unshipped copy that is not restocked is written off.
+void adjust_stock(Change& change, const Refund& refund) {
   std::vector<std::string> book_ids;
-  std::vector<int64_t> copies;
+  std::vector<int64_t> on_hand, committed;
   for (const RefundPart& part : refund.parts) {
-    if (part.restocked == 0) continue;
+    if (part.restocked == 0 && part.unshipped == 0) continue;
     book_ids.push_back(part.book_id);
-    copies.push_back(part.restocked);
+    on_hand.push_back(int64_t{part.restocked} - part.unshipped);
+    committed.push_back(-int64_t{part.unshipped});
   }
-  if (!book_ids.empty()) change.writes.add(kRestock, {refund.id, book_ids, copies});
+  if (!book_ids.empty())
+    change.writes.add(kAdjustStock, {"refund", refund.id, book_ids, on_hand, committed});
+}
+
+std::vector<std::string> book_ids_of(const Shipment& shipment) {
+  std::vector<std::string> book_ids;
+  for (const ShipmentLine& line : shipment.lines) book_ids.push_back(line.book_id);
+  return book_ids;
+}
+
+std::vector<int64_t> quantities_of(const Shipment& shipment, int64_t factor = 1) {
+  std::vector<int64_t> quantities;
+  for (const ShipmentLine& line : shipment.lines) quantities.push_back(factor * line.quantity);
+  return quantities;
 }
 
 // Stores a refund that has a new attempt or was paid outside the provider.
@@ -231,7 +246,7 @@ std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
                                     refund.amount.gross_minor, to_text(refund.status), attempt_ids,
                                     assigned, Bytes{key.key}, Bytes{key.request}});
   store_parts(change, refund);
-  restock(change, refund);
+  adjust_stock(change, refund);
   change.record_refund("created", refund);
   // A withdrawal also covers the copies that are not shipped yet.
   const bool has_return = std::ranges::any_of(change.order.refunds, [](const Refund& each) {
@@ -253,15 +268,12 @@ absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const R
     if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
     const Shipment& shipment = change.order.shipments.emplace_back(std::get<Shipment>(planned));
     change.id = new_id("shp_", pool.clock());
-    std::vector<std::string> book_ids;
-    std::vector<int64_t> quantities;
-    for (const ShipmentLine& line : shipment.lines) {
-      book_ids.push_back(line.book_id);
-      quantities.push_back(line.quantity);
-    }
+    const std::vector<std::string> book_ids = book_ids_of(shipment);
     change.writes.add(kInsertShipment, {change.id, target.order_id.value, shipment.carrier,
                                         shipment.tracking_number, shipment.tracking_url, book_ids,
-                                        quantities, Bytes{key.key}, Bytes{key.request}});
+                                        quantities_of(shipment), Bytes{key.key}, Bytes{key.request}});
+    const std::vector<int64_t> removed = quantities_of(shipment, -1);
+    change.writes.add(kAdjustStock, {"shipment", change.id, book_ids, removed, removed});
     change.record("shipment.created", {{"shipment_id", change.id}});
     return std::nullopt;
   });

@@ -25,8 +25,8 @@ constexpr api::Route kGetTasks{
     .id = "getTasks",
     .summary = "List what waits for an operator",
     .description =
-        "Returns the numbers of orders to pack, in review and needing attention, and the orders "
-        "with an open withdrawal, refund or dispute.",
+        "Returns the numbers of orders to pack, in review and needing attention, the orders "
+        "with an open withdrawal, refund or dispute, and the books with a shortfall.",
     .scope = operators::kRead,
     .audit = "order.list",
     .responses = {{200, "The tasks.", "Tasks"}},
@@ -44,6 +44,7 @@ absl::StatusOr<json::Object> show_tasks(api::Call& call) {
   page["to_pack"] = tasks.to_pack;
   page["in_review"] = tasks.in_review;
   page["needs_attention"] = tasks.needs_attention;
+  page["shortfalls"] = json::encode(tasks.shortfalls);
   return page;
 }
 

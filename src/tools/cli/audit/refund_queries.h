@@ -68,11 +68,17 @@ wrong (name, subject, expected, found) AS (
   FROM pg_temp.orders LEFT JOIN progress USING (order_id)
   WHERE fulfilment <> coalesce(status, 'unshipped')
   UNION ALL
+  SELECT 'fulfilled', book_id, format('%s shipped or refunded unshipped', coalesce(copies, 0)),
+         format('%s', fulfilled)
+  FROM (SELECT book_id COLLATE "default", fulfilled FROM inventory.stock) s
+  LEFT JOIN (SELECT book_id, sum(shipped + unshipped) AS copies FROM lines GROUP BY 1) l USING (book_id)
+  WHERE $2 AND fulfilled <> coalesce(copies, 0)
+  UNION ALL
   SELECT 'restocked', refund_id, format('%s of %s added to stock', coalesce(restocked, 0), book_id),
          format('%s', coalesce(change, 0))
   FROM orders.refund_part FULL JOIN (
-    SELECT refund_id, book_id COLLATE "default", change FROM inventory.adjustment
-    WHERE refund_id IS NOT NULL) a USING (refund_id, book_id)
+    SELECT reference AS refund_id, book_id COLLATE "default", change FROM inventory.adjustment
+    WHERE cause = 'refund') a USING (refund_id, book_id)
   WHERE $2 AND coalesce(restocked, 0) <> coalesce(change, 0))
 SELECT *, count(*) OVER () AS wrong FROM wrong ORDER BY name, subject LIMIT $1)sql"};
 

@@ -254,10 +254,10 @@ The fields are "ignore" and:
 
 )" + field_name_lines() +
          R"(
-Stock is the number of copies on the shelf, including held copies and excluding those of
-completed orders. A quantity equal to that of the last import changes nothing, so a file
-can safely be imported twice. Any other quantity is a new count; sales since the file was
-written (or since --counted-at) are subtracted. An ONIX feed never changes the stock.
+Stock is the number of copies on hand when the file was written (or at --counted-at),
+including those that are sold but not yet shipped. Later shipments and returns adjust it. A
+quantity equal to that of the last import never adds copies, so a file can be imported
+again. An ONIX feed never changes the stock.
 
 Examples:
 

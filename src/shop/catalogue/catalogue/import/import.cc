@@ -18,9 +18,6 @@ constexpr size_t kBatchRows = 100;
 constexpr base::DurationMs kBatchTimeoutMs = 30'000;
 constexpr base::DurationMs kWholeCatalogueTimeoutMs = 120'000;
 
-constexpr postgres::Statement kSoldBefore{
-    "SELECT book_id, sold FROM inventory.sold_before(to_timestamp($1::bigint / 1000.0))"};
-
 // $1: the imported ids. $2: the ids, ISBNs or titles of skipped records. $3: keep used copies.
 constexpr postgres::Statement kFindMissing{
     "SELECT book_id FROM catalogue.book WHERE condition = 'new' OR NOT $3::boolean "
@@ -77,17 +74,6 @@ class Importer {
  public:
   Importer(const ImportOptions& options, postgres::Pool& pool, const base::Clock& clock)
       : state_{options}, pool_(pool), clock_(clock) {}
-
-  absl::Status read_sales() {
-    if (!state_.options.counted_at_ms) return absl::OkStatus();
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto rows,
-        pool_.query(kSoldBefore, {*state_.options.counted_at_ms}, after(kWholeCatalogueTimeoutMs)));
-    auto& sold_before = state_.sold_before.emplace();
-    return postgres::read_each(rows, [&](const postgres::Row& row) {
-      sold_before[row.text("book_id")] = row.int64("sold");
-    });
-  }
 
   absl::Status add(SourceRecord record) {
     validate_record(record);
@@ -171,7 +157,6 @@ absl::StatusOr<ImportReport> import_source(BookSource& source, postgres::Pool& p
                                            const base::Clock& clock, const ImportOptions& options,
                                            const ImportProgress& progress) {
   Importer importer(options, pool, clock);
-  BOOKSTORE_RETURN_IF_ERROR(importer.read_sales());
   const base::SteadyMs started_ms = clock.steady_ms();
   uint64_t records = 0;
   const auto show = [&](uint64_t total) {

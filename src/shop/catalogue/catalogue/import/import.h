@@ -13,16 +13,16 @@
 #include "postgres/pool.h"
 
 // Imports books and stock counts into PostgreSQL, whatever the format of the file. A stock count is
-// the number of copies that the bookseller found on the shelf. Books and their stock are written in
+// the number of copies on hand, whether or not they are sold. Books and their stock are written in
 // one transaction, so readers never see a book without stock. All functions are thread-safe and
 // block on the database.
 namespace bookstore::catalogue {
 
-// By default, a stock count is ignored if it equals the count of the book's previous import or
-// BookRow::exported_stock, so that importing a file again does not restore sold copies. It is also
-// ignored if the book has a more recent count.
+// By default, a stock count is ignored if it equals BookRow::exported_stock or the book has a more
+// recent count. One that equals the previous count can only lower the stock, so that importing a
+// file again does not restore shipped copies.
 struct ImportOptions {
-  // Time of the stock count; copies sold since then are subtracted. Defaults to now.
+  // Time of the stock count, which later shipments and returns adjust. Defaults to now.
   std::optional<base::WallMs> counted_at_ms;
   bool recount = false;  // Also apply repeated and outdated counts.
   bool dry_run = false;  // Produce the full report, but roll back all changes.
@@ -48,7 +48,7 @@ absl::StatusOr<ImportReport> import_source(BookSource& source, postgres::Pool& p
                                            const ImportProgress& progress = {});
 
 // Writes `rows`, which must have passed validate(), in the caller's transaction. The report numbers
-// them from 1. Sales since `options.counted_at_ms` are not subtracted.
+// them from 1.
 absl::StatusOr<ImportReport> import_rows(postgres::Transaction& transaction,
                                          std::span<const BookRow> rows,
                                          const ImportOptions& options);

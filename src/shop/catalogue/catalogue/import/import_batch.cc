@@ -1,5 +1,6 @@
 #include "catalogue/import/import_batch.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <vector>
@@ -21,21 +22,21 @@ constexpr postgres::Statement kQueueCovers{
     "RETURNING book_id"};
 
 constexpr postgres::Statement kStoredCounts{
-    "SELECT book_id, free, listed, "
+    "SELECT book_id, on_hand, listed, "
     " coalesce(counted_at > to_timestamp($2::bigint / 1000.0), false) AS newer "
     "FROM inventory.published_counts WHERE book_id = ANY($1::text[])"};
 
 constexpr postgres::Statement kImportStock{
-    "SELECT book_id, free_before, free_after FROM inventory.import_stock("
-    " $1::text[], $2::bigint[], $3::bigint[], to_timestamp($4::bigint / 1000.0), $5::boolean)"};
+    "SELECT book_id, free_before, greatest(free_after, 0) AS free_after FROM inventory.import_stock("
+    " $1::text[], $2::bigint[], to_timestamp($3::bigint / 1000.0), $4::boolean)"};
 constexpr int64_t kNoCount = -1;
 
 struct StoredCount {
-  int64_t free = 0;
+  int64_t on_hand = 0;
   int64_t listed = 0;  // The count of the previous import.
   bool newer = false;  // It is more recent than the count in this file.
 };
-BOOST_DESCRIBE_STRUCT(StoredCount, (), (free, listed, newer))
+BOOST_DESCRIBE_STRUCT(StoredCount, (), (on_hand, listed, newer))
 
 // Fills the bibliographic fields that the row of an added offer lacks from another offer of its
 // ISBN, preferably one in new condition.
@@ -228,7 +229,7 @@ class ImportBatch {
                                                : "not for sale, such as a draft or a sold copy");
     }
     const auto count = counts_.find(match.id);
-    if (action == RowAction::kDelist && count != counts_.end() && count->second.free > 0) {
+    if (action == RowAction::kDelist && count != counts_.end() && count->second.on_hand > 0) {
       imported_.emplace(match.id, record.line);
       return skip("deleted by the supplier, but kept because the shop has copies");
     }
@@ -248,12 +249,13 @@ class ImportBatch {
     return absl::OkStatus();
   }
 
-  // Returns true if the row's count replaces `stored`, and otherwise reports why not.
+  // Returns false if the row's count is ignored, and reports why. inventory.import_stock() decides
+  // about a repeated count that may lower the stock.
   bool is_new_count(const BookRow& row, const StoredCount& stored) {
     if (!row.stock || options_.recount) return row.stock.has_value();
     if (row.stock == row.exported_stock || *row.stock == stored.listed) {
-      if (*row.stock != stored.free) ++report_.repeated_counts;
-      return false;
+      if (*row.stock > stored.on_hand) ++report_.repeated_counts;
+      return row.stock != row.exported_stock && !stored.newer;
     }
     if (stored.newer) ++report_.outdated_counts;
     return !stored.newer;
@@ -261,25 +263,21 @@ class ImportBatch {
 
   absl::Status write_stock() {
     std::vector<std::string> ids;
-    std::vector<int64_t> counts, sold;
+    std::vector<int64_t> counts;
     for (const auto& [id, row] : accepted_) {
       const auto stored = counts_.find(id);
       if (stored != counts_.end() && !is_new_count(row, stored->second)) continue;
       ids.push_back(id);
       counts.push_back(row.stock.value_or(kNoCount));
-      const bool has_sales = state_.sold_before && state_.sold_before->contains(id);
-      sold.push_back(has_sales ? state_.sold_before->at(id) : 0);
     }
     if (ids.empty()) return absl::OkStatus();
-    postgres::Param before = std::nullopt;
-    if (state_.sold_before) before = sold;
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto counted,
-        transaction_.query(kImportStock,
-                           {ids, counts, before, options_.counted_at_ms, options_.recount}));
+        transaction_.query(kImportStock, {ids, counts, options_.counted_at_ms, options_.recount}));
     return postgres::read_each(counted, [&](const postgres::Row& row) {
-      if (const auto free_before = row.maybe_int64("free_before"))
-        report_.recounts.add({row.text("book_id"), *free_before, row.int64("free_after")});
+      if (const auto before = row.maybe_int64("free_before")) {
+        report_.recounts.add({row.text("book_id"), std::max<int64_t>(*before, 0), row.int64("free_after")});
+      }
     });
   }
 

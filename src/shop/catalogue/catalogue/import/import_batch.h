@@ -1,7 +1,5 @@
 #pragma once
 
-#include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
@@ -17,8 +15,6 @@ using LinesById = std::unordered_map<std::string, size_t>;
 // What a batch needs to know about the import that it belongs to.
 struct ImportState {
   ImportOptions options;
-  // The copies of each book sold before `options.counted_at_ms`; books without sales are absent.
-  std::optional<std::unordered_map<std::string, int64_t>> sold_before = {};
   LinesById imported = {};  // By earlier batches.
 };
 

@@ -325,6 +325,7 @@ CREATE TABLE orders.voucher (
   excluded_book_ids       text[]  NOT NULL DEFAULT '{}' CHECK (
                             cardinality(excluded_book_ids) <= 500
                             AND array_position(excluded_book_ids, NULL) IS NULL),
+  used_only               boolean NOT NULL DEFAULT false,
   disabled                boolean NOT NULL DEFAULT false,
   revision                bigint  NOT NULL DEFAULT 1,
   created_at              timestamptz NOT NULL DEFAULT now(),
@@ -332,12 +333,15 @@ CREATE TABLE orders.voucher (
   CHECK (currency <> '' OR (amount_minor = 0 AND minimum_minor = 0))
 );
 
--- One row per use of a voucher. An order that ends unsold leaves the view, which frees its use.
+-- One row per use of a voucher. An order that ends unsold or is canceled after its payment leaves
+-- the view, which frees its use.
 CREATE VIEW orders.voucher_use AS
   SELECT voucher_code FROM orders.orders
-  WHERE voucher_code IS NOT NULL AND state NOT IN ('rejected', 'failed', 'canceled');
+  WHERE voucher_code IS NOT NULL AND state NOT IN ('rejected', 'failed', 'canceled')
+    AND fulfilment <> 'canceled';
 CREATE INDEX orders_using_voucher ON orders.orders (voucher_code)
-  WHERE voucher_code IS NOT NULL AND state NOT IN ('rejected', 'failed', 'canceled');
+  WHERE voucher_code IS NOT NULL AND state NOT IN ('rejected', 'failed', 'canceled')
+    AND fulfilment <> 'canceled';
 
 -- Shipments, refunds, disputes and withdrawals (section B). Owner: src/shop/fulfilment/fulfilment. All of an
 -- order's rows change under the lock of its row in orders.orders.

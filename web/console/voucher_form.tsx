@@ -4,7 +4,7 @@ import { ApiError, errorMessage, fetchJson } from './api';
 import { findBooks } from './book';
 import { conditionSuffix, type BookRecord } from './book_fields';
 import { Field, type FieldOptions } from './book_form';
-import { RadioGroup } from './components';
+import { Checkbox, RadioGroup } from './components';
 import { fieldErrorsOf, inputOf, textsOf, type ExcludedBook, type FieldErrors, type Texts, type Voucher, type VoucherInput } from './voucher_fields';
 
 export const VOUCHERS = '/admin/v1/vouchers';
@@ -55,6 +55,7 @@ interface VoucherFormProps { voucher: Partial<Voucher>; currency: string; onSave
 function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
   const [texts, setTexts] = useState(() => textsOf(voucher, currency));
   const [books, setBooks] = useState(voucher.excluded_books ?? []);
+  const [usedOnly, setUsedOnly] = useState(voucher.used_only ?? false);
   const [disabled, setDisabled] = useState(voucher.disabled ?? false);
   const [failure, setFailure] = useState<{ errors: FieldErrors; message?: string }>({ errors: {} });
   const [saving, setSaving] = useState(false);
@@ -66,7 +67,7 @@ function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
     if (Object.keys(errors).length > 0) return reject(errors);
     setSaving(true);
     try {
-      onSaved(await send({ ...input, disabled, excluded_books: books.map(({ id }) => ({ id })) }, voucher));
+      onSaved(await send({ ...input, used_only: usedOnly, disabled, excluded_books: books.map(({ id }) => ({ id })) }, voucher));
     } catch (error) {
       const advice = error instanceof ApiError && error.status === 412 ? ' Cancel, and edit it again.' : '';
       if (error instanceof ApiError && error.errors.length > 0) reject(fieldErrorsOf(error.errors));
@@ -75,12 +76,12 @@ function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
     setSaving(false);
   };
   const set = (name: keyof Texts) => (value: string) => setTexts((all) => ({ ...all, [name]: value }));
-  return { texts, set, books, setBooks, disabled, setDisabled, failure, saving, save };
+  return { texts, set, books, setBooks, usedOnly, setUsedOnly, disabled, setDisabled, failure, saving, save };
 }
 
 // `currency` is the initial currency of a voucher that has none.
 export function VoucherForm(props: VoucherFormProps) {
-  const { texts, set, books, setBooks, disabled, setDisabled, failure, saving, save } = useVoucherForm(props);
+  const { texts, set, books, setBooks, usedOnly, setUsedOnly, disabled, setDisabled, failure, saving, save } = useVoucherForm(props);
   const { id, code, uses } = props.voucher;
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => form.current?.focus(), []);
@@ -101,8 +102,9 @@ export function VoucherForm(props: VoucherFormProps) {
         {field('usesMax', 'Number of uses', { inputMode: 'numeric', hint: `Optional. By all shoppers together.${uses ? ` Used so far: ${uses}.` : ''}` })}
         {id === undefined && field('code', 'Code', { wide: true, hint: 'At least 6 letters or digits. Leave it empty for a random code that cannot be guessed.' })}
       </div>
+      <Checkbox checked={usedOnly} onChange={setUsedOnly}>Used copies only, for countries with fixed book prices</Checkbox>
       <ExcludedBooks books={books} error={failure.errors.books} onChange={setBooks} />
-      {id !== undefined && <label className="tick"><input type="checkbox" checked={disabled} onChange={({ target }) => setDisabled(target.checked)} />Disabled: shoppers cannot use it</label>}
+      {id !== undefined && <Checkbox checked={disabled} onChange={setDisabled}>Disabled: shoppers cannot use it</Checkbox>}
       {failure.message && <div className="notice bad"><p role="alert">{failure.message}</p></div>}
       <div className="actions">
         <button className="button" aria-disabled={saving}>Save</button>

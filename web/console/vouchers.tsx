@@ -14,9 +14,10 @@ import { VOUCHERS, VoucherForm } from './voucher_form';
 const STATUSES: Record<Voucher['status'], string> = { active: 'Active', disabled: 'Disabled', expired: 'Expired', used_up: 'Used up' };
 const COLUMNS = ['Code', 'Discount', 'Conditions', 'Uses', 'Status', 'No.'];
 
-const conditionsOf = ({ minimum, expires_at, excluded_books }: Voucher) => [
+const conditionsOf = ({ minimum, expires_at, used_only, excluded_books }: Voucher) => [
   minimum && `from ${money(minimum)}`,
   expires_at && `until ${day(lastValidMs(expires_at))}`,
+  used_only && 'used copies only',
   excluded_books.length > 0 && `${plural(excluded_books.length, 'book')} excluded`,
 ].filter(Boolean).join(', ') || 'none';
 

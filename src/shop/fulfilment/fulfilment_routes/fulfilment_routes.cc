@@ -44,15 +44,6 @@ bool is_tracking_url(const std::string& url) {
   return host < url.size() && std::ranges::all_of(url, absl::ascii_isgraph);
 }
 
-// Returns nullopt if the field is absent or is not a boolean, which is also recorded as an error.
-std::optional<bool> read_optional_flag(checkout::FieldReader& reader, std::string_view name) {
-  const json::Value* const value = reader.find(name);
-  if (value == nullptr) return std::nullopt;
-  if (value->is_bool()) return value->get_bool();
-  reader.reject(name, "wrong_type", "Must be true or false.");
-  return std::nullopt;
-}
-
 std::string read_provider_refund_id(checkout::FieldReader& reader) {
   return reader.code("provider_refund_id", 255);
 }
@@ -75,12 +66,12 @@ fulfilment::ShipmentRequest read_shipment_request(checkout::FieldReader& reader)
 fulfilment::RefundRequest read_refund_request(checkout::FieldReader& reader, bool preview) {
   fulfilment::RefundRequest request;
   request.reason = preview ? reader.optional_text("reason", 500) : reader.text("reason", 500);
-  request.all = read_optional_flag(reader, "all").value_or(false);
-  request.restock = read_optional_flag(reader, "restock").value_or(false);
-  request.delivery = read_optional_flag(reader, "delivery").value_or(false);
+  request.all = reader.optional_flag("all").value_or(false);
+  request.restock = reader.optional_flag("restock").value_or(false);
+  request.delivery = reader.optional_flag("delivery").value_or(false);
   read_fulfilment_lines(reader, [&](auto& line, const std::string& book_id, uint32_t quantity) {
-    request.lines.push_back({book_id, quantity, read_optional_flag(line, "returned"),
-                             read_optional_flag(line, "restock").value_or(false)});
+    request.lines.push_back({book_id, quantity, line.optional_flag("returned"),
+                             line.optional_flag("restock").value_or(false)});
   });
   const bool by_amount = reader.find("amount") != nullptr;
   const bool by_line = reader.find("lines") != nullptr || request.delivery;
@@ -256,7 +247,7 @@ api::Result post_refund(api::Call& call) {
   bool preview = false;
   BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
     target.version = read_order_version(reader);
-    preview = read_optional_flag(reader, "preview").value_or(false);
+    preview = reader.optional_flag("preview").value_or(false);
     request = read_refund_request(reader, preview);
   }));
   if (preview) return preview_refund(call, target, request);

@@ -126,10 +126,8 @@ shop::Voucher read_voucher_input(FieldReader& reader) {
   voucher.expires_at_ms = read_voucher_expiry(reader);
   if (reader.find("uses_max") != nullptr)
     voucher.uses_max = read_voucher_integer(reader, "uses_max", shop::kVoucherUsesMax);
-  if (const json::Value* disabled = reader.find("disabled")) {
-    if (!disabled->is_bool()) reader.reject("disabled", "wrong_type", "Must be true or false.");
-    voucher.disabled = disabled->is_bool() && disabled->get_bool();
-  }
+  voucher.used_only = reader.optional_flag("used_only").value_or(false);
+  voucher.disabled = reader.optional_flag("disabled").value_or(false);
   voucher.excluded_book_ids = read_excluded_books(reader);
   for (const char* name : {"id", "version", "uses"})
     ignore_read_only(reader, name, boost::json::kind::int64);
@@ -154,7 +152,8 @@ json::Object voucher_json(const shop::StoredVoucher& stored, base::WallMs now_ms
                       {"version", stored.revision},
                       {"code", voucher.code},
                       {"status", voucher_status(voucher, now_ms)},
-                      {"disabled", voucher.disabled},
+                      {"used_only", voucher.used_only},
+{"disabled", voucher.disabled},
                       {"uses", voucher.uses},
                       {"created_at", base::format_rfc3339(stored.created_at_ms)}};
   const auto add_money = [&](std::string_view name, int64_t minor) {

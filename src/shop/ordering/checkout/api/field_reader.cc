@@ -136,6 +136,14 @@ int64_t FieldReader::integer(std::string_view name, int64_t min, int64_t max) {
   return number;
 }
 
+std::optional<bool> FieldReader::optional_flag(std::string_view name) {
+  const json::Value* const value = find(name);
+  if (value == nullptr) return std::nullopt;
+  if (value->is_bool()) return value->get_bool();
+  reject(name, "wrong_type", "Must be true or false.");
+  return std::nullopt;
+}
+
 std::optional<FieldReader> FieldReader::object(std::string_view name) {
   return object_of(name, find_required(name));
 }

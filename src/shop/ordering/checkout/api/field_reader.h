@@ -33,6 +33,7 @@ class FieldReader {
   std::string code(std::string_view name, size_t characters_max);
   std::string optional_code(std::string_view name, size_t characters_max);
   int64_t integer(std::string_view name, int64_t min, int64_t max);
+  std::optional<bool> optional_flag(std::string_view name);
   // Return a reader for a nested object, or nullopt if the field is absent or not an object.
   std::optional<FieldReader> object(std::string_view name);
   std::optional<FieldReader> optional_object(std::string_view name);

@@ -155,6 +155,7 @@ std::optional<Part> refund_amount(std::span<Part> parts_left, int64_t amount_min
 namespace {
 
 bool voucher_excludes(const Voucher& voucher, const CartLine& line) {
+  if (voucher.used_only && !line.used) return true;
   return std::ranges::find(voucher.excluded_book_ids, line.book_id) !=
          voucher.excluded_book_ids.end();
 }

@@ -90,6 +90,7 @@ struct CartLine {
   std::string binding;           // Selects the tax rate. Empty if unknown.
   int64_t unit_price_minor = 0;  // Above 0.
   uint32_t quantity = 0;         // Above 0.
+  bool used = false;
 };
 
 struct Cart {

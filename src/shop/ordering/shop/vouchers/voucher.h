@@ -30,6 +30,7 @@ struct Voucher {
   std::optional<base::WallMs> expires_at_ms = {};
   std::optional<int64_t> uses_max = {};
   std::vector<std::string> excluded_book_ids = {};
+  bool used_only = false;  // Excludes new copies, whose price may be fixed by law.
   bool disabled = false;
   // Orders that name the voucher and are not rejected, failed or canceled, when it was read. This
   // is advisory: only the claim of an order decides whether a use is left.

@@ -7,7 +7,7 @@ namespace bookstore::shop {
 
 BOOST_DESCRIBE_STRUCT(Voucher, (),
                       (code, currency, amount_minor, percentage_basis_points, minimum_minor,
-                       expires_at_ms, uses_max, excluded_book_ids, disabled, uses))
+                       expires_at_ms, uses_max, excluded_book_ids, used_only, disabled, uses))
 BOOST_DESCRIBE_STRUCT(StoredVoucher, (), (id, revision, created_at_ms, voucher, excluded_titles))
 
 namespace {
@@ -17,14 +17,14 @@ using Outcome = VoucherResult::Outcome;
 
 constexpr Statement kFindVoucher{R"(
   SELECT voucher_id, code, currency, amount_minor, percentage_basis_points, minimum_minor, uses_max,
-    expires_at, excluded_book_ids, disabled,
+    expires_at, excluded_book_ids, used_only, disabled,
     (SELECT count(*) FROM (SELECT FROM orders.voucher_use WHERE voucher_code = v.code
                            LIMIT coalesce(v.uses_max, 0)) u) AS uses
   FROM orders.voucher v WHERE code = $1 AND NOT disabled)"};
 
 constexpr char kStoredVoucherColumns[] = R"(
   voucher_id AS id, code, currency, amount_minor, percentage_basis_points, minimum_minor, uses_max,
-  expires_at, excluded_book_ids, disabled, revision, created_at,
+  expires_at, excluded_book_ids, used_only, disabled, revision, created_at,
   (SELECT count(*) FROM orders.voucher_use WHERE voucher_code = v.code) AS uses,
   ARRAY(SELECT coalesce((SELECT title FROM catalogue.book b WHERE b.book_id = e.id), '')
         FROM unnest(excluded_book_ids) WITH ORDINALITY AS e(id, number) ORDER BY number)
@@ -40,10 +40,10 @@ constexpr postgres::JoinedStatement kReadVoucher{"SELECT ", kStoredVoucherColumn
 constexpr postgres::JoinedStatement kInsertVoucher{
     R"(
   INSERT INTO orders.voucher AS v (currency, amount_minor, percentage_basis_points, minimum_minor,
-    expires_at, uses_max, excluded_book_ids, disabled, code)
+    expires_at, uses_max, excluded_book_ids, used_only, disabled, code)
   SELECT $1::text, $2::bigint, $3::int, $4::bigint, to_timestamp($5::bigint / 1000.0), $6::bigint,
-    $7::text[], $8::boolean, $9::text
-  WHERE (SELECT count(*) FROM orders.voucher) < $10 RETURNING )",
+    $7::text[], $8::boolean, $9::boolean, $10::text
+  WHERE (SELECT count(*) FROM orders.voucher) < $11 RETURNING )",
     kStoredVoucherColumns,
 };
 constexpr postgres::JoinedStatement kReplaceVoucher{
@@ -51,8 +51,8 @@ constexpr postgres::JoinedStatement kReplaceVoucher{
   UPDATE orders.voucher v
   SET currency = $1, amount_minor = $2, percentage_basis_points = $3, minimum_minor = $4,
     expires_at = to_timestamp($5::bigint / 1000.0), uses_max = $6, excluded_book_ids = $7,
-    disabled = $8, revision = revision + 1
-  WHERE voucher_id = $9 AND revision = coalesce($10, revision) RETURNING )",
+    used_only = $8, disabled = $9, revision = revision + 1
+  WHERE voucher_id = $10 AND revision = coalesce($11, revision) RETURNING )",
     kStoredVoucherColumns,
 };
 constexpr Statement kDisableVoucher{
@@ -72,12 +72,12 @@ absl::StatusOr<VoucherResult> result_of(const postgres::Result& rows, Outcome if
   return VoucherResult{Outcome::kDone, std::move(stored)};
 }
 
-std::vector<postgres::Param> voucher_params(const Voucher& voucher, postgres::Param ninth,
-                                            postgres::Param tenth) {
+std::vector<postgres::Param> voucher_params(const Voucher& voucher, postgres::Param tenth,
+                                            postgres::Param eleventh) {
   return {voucher.currency,          voucher.amount_minor,  voucher.percentage_basis_points,
           voucher.minimum_minor,     voucher.expires_at_ms, voucher.uses_max,
-          voucher.excluded_book_ids, voucher.disabled,      std::move(ninth),
-          std::move(tenth)};
+          voucher.excluded_book_ids, voucher.used_only, voucher.disabled,      std::move(tenth),
+          std::move(eleventh)};
 }
 
 }  // namespace

@@ -412,14 +412,15 @@ CREATE TABLE orders.unmatched_refund (
 CREATE TABLE orders.dispute (
   order_id     text   NOT NULL REFERENCES orders.orders,
   dispute_id   text   NOT NULL,
-  status       text   NOT NULL CHECK (status IN ('open', 'won', 'lost')),
+  status       text   NOT NULL CHECK (status IN ('open', 'inquiry', 'won', 'lost')),
   reason       text   NOT NULL,
   amount_minor bigint NOT NULL,
   opened_at    timestamptz NOT NULL DEFAULT now(),
   label_pending boolean NOT NULL DEFAULT true,  -- the fraud label does not reflect `status` yet
   PRIMARY KEY (order_id, dispute_id)
 );
-CREATE INDEX dispute_open ON orders.dispute (opened_at) WHERE status = 'open';
+CREATE INDEX dispute_open ON orders.dispute (opened_at) WHERE status IN ('open', 'inquiry');
+CREATE INDEX dispute_lost ON orders.dispute (opened_at) WHERE status = 'lost';
 
 CREATE TABLE orders.withdrawal (
   order_id    text PRIMARY KEY REFERENCES orders.orders,

@@ -16,6 +16,7 @@ const ORDER_TASKS: Record<TaskList['items'][number]['task'], string> = {
   refund_unknown: 'Check a refund with an unknown outcome',
   unmatched_refund: 'Record a refund that was made at the provider',
   dispute: 'Respond to a dispute',
+  dispute_lost: 'End an order after a lost dispute',
 };
 
 const Total = ({ href, total, more, one, many }: { href: string; total: number; more?: boolean; one: string; many: string }) => total > 0 && (

@@ -20,7 +20,7 @@ ProviderOperation operation_of(const ProviderRefund& refund, const PaymentRefere
 }
 
 std::string_view name_of(DisputeStatus status) {
-  constexpr std::array kDisputeNames = {"open", "won", "lost"};
+  constexpr std::array kDisputeNames = {"open", "inquiry", "won", "lost"};
   return kDisputeNames[static_cast<size_t>(status)];
 }
 

@@ -31,7 +31,8 @@ struct ProviderRefund {
   base::WallMs created_ms = 0;
 };
 
-enum class DisputeStatus : uint8_t { kOpen, kWon, kLost };
+// An inquiry is an undecided dispute during which the provider still accepts refunds.
+enum class DisputeStatus : uint8_t { kOpen, kInquiry, kWon, kLost };
 
 struct ProviderDispute {
   std::string id;

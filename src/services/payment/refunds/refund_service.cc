@@ -20,7 +20,7 @@ constexpr base::DurationMs kRefundSyncTimeoutMs = 30'000;
 
 // The enumerations on the wire have the same order, after UNSPECIFIED.
 static_assert(wire::REFUND_STATUS_FAILED == static_cast<int>(AttemptStatus::kFailed) + 1);
-static_assert(wire::SandboxEvent_MAX == static_cast<int>(SandboxEvent::kLoseDispute) + 1);
+static_assert(wire::SandboxEvent_MAX == static_cast<int>(SandboxEvent::kOpenInquiry) + 1);
 
 wire::SyncRefundsReply refund_reply_of(const RefundState& state) {
   wire::SyncRefundsReply reply;

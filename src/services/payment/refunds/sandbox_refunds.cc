@@ -22,7 +22,7 @@ constexpr postgres::Statement kListSandboxRefunds{
     "created_at AS created "
     "FROM sandbox.refund WHERE order_id = $1 ORDER BY sequence"};
 constexpr postgres::Statement kListSandboxDisputes{
-    "SELECT id, status, 'fraudulent' AS reason, currency, amount_minor, created_at AS created "
+    "SELECT id, status, reason, currency, amount_minor, created_at AS created "
     "FROM sandbox.dispute WHERE order_id = $1 ORDER BY sequence"};
 
 // The intent is locked before its capture, as in SandboxProvider.
@@ -34,7 +34,7 @@ constexpr postgres::Statement kLockCapture{
     "WHERE key = $1::text || ':capture' AND outcome = 'approved' FOR UPDATE"};
 constexpr postgres::Statement kReadRefundConditions{
     "SELECT EXISTS (SELECT FROM sandbox.refund_hold WHERE order_id = $1) AS held,"
-    " EXISTS (SELECT FROM sandbox.dispute WHERE order_id = $1 AND status <> 'won') AS disputed"};
+    " EXISTS (SELECT FROM sandbox.dispute WHERE order_id = $1 AND status IN ('open', 'lost')) AS disputed"};
 constexpr postgres::Statement kInsertSandboxRefund{
     "INSERT INTO sandbox.refund (key, id, order_id, intent_id, attempt_id, currency, amount_minor,"
     " outcome) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"};
@@ -62,9 +62,13 @@ constexpr postgres::Statement kFailSandboxRefund{
     "WHERE key = (SELECT key FROM sandbox.refund WHERE order_id = $1 AND outcome <> 'declined'"
     "  ORDER BY sequence DESC LIMIT 1)"};
 constexpr postgres::Statement kOpenSandboxDispute{
-    "INSERT INTO sandbox.dispute (order_id, id, currency, amount_minor) VALUES ($1, $2, $3, $4)"};
+    "WITH escalated AS (UPDATE sandbox.dispute SET status = $5"
+    " WHERE order_id = $1 AND status = 'inquiry' RETURNING 1) "
+    "INSERT INTO sandbox.dispute (order_id, id, currency, amount_minor, status, reason) "
+    "SELECT $1, $2, $3, $4, $5, CASE $5 WHEN 'open' THEN 'fraudulent' ELSE 'product_not_received' END "
+    "WHERE NOT EXISTS (SELECT FROM escalated)"};
 constexpr postgres::Statement kCloseSandboxDispute{
-    "UPDATE sandbox.dispute SET status = $2 WHERE order_id = $1 AND status = 'open'"};
+    "UPDATE sandbox.dispute SET status = $2 WHERE order_id = $1 AND status IN ('open', 'inquiry')"};
 
 ProviderRefund sandbox_refund_in(const postgres::Row& row) {
   using enum ProviderRefundStatus;
@@ -76,8 +80,8 @@ ProviderRefund sandbox_refund_in(const postgres::Row& row) {
 
 ProviderDispute sandbox_dispute_in(const postgres::Row& row) {
   auto dispute = postgres::as<ProviderDispute>(row);
-  const auto closed = row.raw("status") == "won" ? DisputeStatus::kWon : DisputeStatus::kLost;
-  dispute.status = row.raw("status") == "open" ? DisputeStatus::kOpen : closed;
+  for (const auto status : {DisputeStatus::kInquiry, DisputeStatus::kWon, DisputeStatus::kLost})
+    if (row.raw("status") == name_of(status)) dispute.status = status;
   return dispute;
 }
 
@@ -181,13 +185,14 @@ absl::Status apply_event(postgres::Transaction& transaction, const LockedCapture
         return absl::FailedPreconditionError("the sandbox refuses the refund: " + code);
       return add_refund(transaction, locked, ulid, "", amount_minor).status();
     case SandboxEvent::kOpenDispute:
+    case SandboxEvent::kOpenInquiry:
       if (locked.disputed) return absl::FailedPreconditionError("the payment is already disputed");
       if (amount_minor > locked.captured.minor)
         return absl::FailedPreconditionError("the amount exceeds the capture");
       if (amount_minor == 0) amount_minor = locked.captured.minor;
       return transaction
           .query(kOpenSandboxDispute,
-                 {order_id, "dp_" + ulid, locked.captured.currency, amount_minor})
+                 {order_id, "dp_" + ulid, locked.captured.currency, amount_minor, event == SandboxEvent::kOpenInquiry ? "inquiry" : "open"})
           .status();
     case SandboxEvent::kWinDispute:
     case SandboxEvent::kLoseDispute:

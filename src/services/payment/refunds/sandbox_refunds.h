@@ -21,6 +21,7 @@ enum class SandboxEvent : uint8_t {
   kOpenDispute,
   kWinDispute,
   kLoseDispute,
+  kOpenInquiry,  // Has the reason product_not_received. kOpenDispute then escalates it.
 };
 
 // The refunds and disputes of the simulated payment provider (sandbox.h).

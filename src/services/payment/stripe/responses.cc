@@ -189,6 +189,7 @@ absl::StatusOr<ProviderDispute> dispute_of(const json::Value& value) {
   BOOKSTORE_ASSIGN_OR_RETURN(ProviderDispute dispute, reversal_of<ProviderDispute>(value));
   dispute.reason = identifier_of(value, "reason");
   const std::string status = string_of(value, "status");
+  if (member_of(value, "is_charge_refundable") == true) dispute.status = DisputeStatus::kInquiry;
   if (status == "won" || status == "warning_closed") dispute.status = DisputeStatus::kWon;
   if (status == "lost" || status == "prevented") dispute.status = DisputeStatus::kLost;
   return dispute;

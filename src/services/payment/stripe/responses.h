@@ -50,7 +50,7 @@ struct ReversalPage {
   std::string continue_after_id;  // Empty on the last page.
 };
 // Unless `shop_id` is empty, these skip the objects whose expanded intent lacks it or a valid order
-// id. An inquiry (`warning_*`) counts as a dispute, which is won when the inquiry is closed.
+// id. An undecided dispute is an inquiry while its charge is refundable. A closed inquiry is won.
 // `prevented` counts as lost, because the cardholder has usually been repaid, and an unknown status
 // as open.
 absl::StatusOr<ReversalPage<ProviderRefund>> parse_refund_page(std::string_view body,

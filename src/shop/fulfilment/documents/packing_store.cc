@@ -45,7 +45,10 @@ constexpr postgres::Statement kTasks{R"(
     (SELECT order_id, 'unmatched_refund', found_at FROM orders.unmatched_refund
      ORDER BY 3 LIMIT $1) UNION ALL
     (SELECT order_id, 'dispute', opened_at FROM orders.dispute
-     WHERE status = 'open' ORDER BY 3 LIMIT $1)
+     WHERE status IN ('open', 'inquiry') ORDER BY 3 LIMIT $1) UNION ALL
+    (SELECT order_id, 'dispute_lost', opened_at FROM orders.dispute d WHERE status = 'lost'
+       AND (SELECT fulfilment FROM orders.orders WHERE order_id = d.order_id)
+           IN ('unshipped', 'partly_shipped') ORDER BY 3 LIMIT $1)
   ) task (order_id, kind, since) GROUP BY order_id, kind ORDER BY 3, order_id, kind)"};
 
 constexpr postgres::Statement kShortfalls{R"(

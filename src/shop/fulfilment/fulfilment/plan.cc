@@ -19,7 +19,7 @@ Rejection refused(std::string detail) {
 }
 
 Rejection disputed() {
-  return {"order_disputed", "Shipments and refunds are blocked unless the dispute is won."};
+  return {"order_disputed", "A dispute blocks this. If it is lost, refund all that is left: that ends the order and sends no money."};
 }
 
 Rejection too_many_copies(size_t index, uint32_t left, const char* what) {
@@ -105,7 +105,10 @@ Planned<std::vector<RefundPart>> take_parts(const orders::Order& order, const Ba
   for (size_t i = 0; i < order.lines.size(); ++i) {
     const LineBalance& left = balance.lines[i];
     RefundPart& part = parts.emplace_back(RefundPart{order.lines[i].book_id});
-    if (request.all) take_copies(left, left.to_ship, left.returnable, request.restock, part);
+    if (request.all) {
+      take_copies(left, left.to_ship, left.returnable, request.restock, part);
+      part.goods = left.goods_left;  // Money outlasts the copies if a lost dispute is reversed.
+    }
     if (request.all || request.delivery) part.delivery = left.delivery_left;
   }
   const MaybeRejection rejection = request.amount_minor != 0
@@ -183,6 +186,14 @@ std::vector<Refund> reduce_unpaid_refunds(Record& record, int64_t excess_minor) 
   return reduced;
 }
 
+// Includes the refunds that were made in the provider's dashboard and are not booked yet.
+bool is_fully_refunded(const Record& record, const Balance& balance) {
+  int64_t left_minor = balance.refundable.gross_minor;
+  for (const UnmatchedRefund& unmatched : record.unmatched_refunds)
+    left_minor -= unmatched.amount_minor;
+  return left_minor <= 0;
+}
+
 MaybeRejection check_unpaid(const Refund& refund, const RefundAction& action, base::WallMs now_ms) {
   if (refund.status == RefundStatus::kFailed) return std::nullopt;
   if (refund.status != RefundStatus::kUnknown)
@@ -209,7 +220,7 @@ std::optional<Rejection> check_version(const Record& record, int64_t version) {
 
 Planned<Shipment> plan_shipment(const Record& record, const ShipmentRequest& request) {
   const Balance balance = balance_of(record);
-  if (balance.disputed) return disputed();
+  if (balance.disputed || balance.fraud_claimed) return disputed();
   if (record.anonymised) return refused("The order's address has been erased.");
   const auto positions = positions_of(record.order, request.lines);
   if (const auto* rejection = std::get_if<Rejection>(&positions)) return *rejection;
@@ -230,6 +241,8 @@ Planned<Shipment> plan_shipment(const Record& record, const ShipmentRequest& req
   }
   if (shipment.lines.empty())
     return invalid_field("/lines", "nothing_left", "Nothing is left to ship.");
+  if (is_fully_refunded(record, balance))
+    return refused("The order is fully refunded. Refund all that is left to end it.");
   return shipment;
 }
 
@@ -243,6 +256,9 @@ Planned<RefundPlan> plan_refund(const Record& record, const RefundRequest& reque
     plan.reduced =
         reduce_unpaid_refunds(after, request.amount_minor - balance.refundable.gross_minor);
     balance = balance_of(after);
+  } else if (balance.dispute_lost && (request.all || !request.lines.empty())) {
+    // The bank has returned the money, so the refund takes only copies (B5).
+    for (LineBalance& line : balance.lines) line.goods_left = line.delivery_left = {};
   } else if (balance.disputed) {
     return disputed();
   } else if (record.refunds.size() >= kRefundsMax && !request.all) {

@@ -61,7 +61,7 @@ std::string_view to_text(RefundStatus status) {
 }
 
 std::string_view to_text(DisputeStatus status) {
-  constexpr std::string_view kNames[] = {"open", "won", "lost"};
+  constexpr std::string_view kNames[] = {"open", "inquiry", "won", "lost"};
   return kNames[static_cast<size_t>(status)];
 }
 
@@ -84,10 +84,17 @@ Balance balance_of(const Record& record) {
   } else {
     balance.status = to_ship > 0 ? Status::kPartlyShipped : Status::kShipped;
   }
-  balance.disputed = std::ranges::any_of(record.disputes, [](const Dispute& dispute) {
-    return dispute.status != DisputeStatus::kWon;
-  });
+  for (const Dispute& dispute : record.disputes) {
+    if (dispute.status == DisputeStatus::kWon) continue;
+    balance.disputed |= dispute.status != DisputeStatus::kInquiry;
+    balance.dispute_lost |= dispute.status == DisputeStatus::kLost;
+    balance.fraud_claimed |= dispute.reason == "fraudulent";
+  }
   return balance;
+}
+
+bool has_copies_left(const Balance& balance) {
+  return std::ranges::any_of(balance.lines, [](const LineBalance& line) { return line.to_ship + line.returnable > 0; });
 }
 
 namespace {
@@ -114,8 +121,7 @@ ProviderChanges compare_with_provider(const Record& record, const ProviderState&
   for (const Dispute& dispute : state.disputes) {
     const auto known = std::ranges::find(record.disputes, dispute.id, &Dispute::id);
     if (known == record.disputes.end() ||
-        (dispute.status != known->status && dispute.status != DisputeStatus::kOpen &&
-         known->status != DisputeStatus::kWon))
+        (dispute.status != known->status && (!is_decided(known->status) || dispute.status == DisputeStatus::kWon)))
       changes.disputes.push_back(dispute);
   }
   return changes;
@@ -133,7 +139,7 @@ std::optional<base::DurationMs> next_sync_delay_ms(const Record& record, int64_t
   if (has_refund(RefundStatus::kRequested) && !blocked) return sync_retry_delay_ms(tries);
   if (has_refund(RefundStatus::kRequested) || has_refund(RefundStatus::kUnknown) ||
       has_refund(RefundStatus::kPending) || !record.unmatched_refunds.empty() ||
-      std::ranges::count(record.disputes, DisputeStatus::kOpen, &Dispute::status) > 0)
+      !std::ranges::all_of(record.disputes, is_decided, &Dispute::status))
     return kSyncPollBackoff.delay_ms(tries);
   return std::nullopt;
 }

@@ -78,7 +78,12 @@ struct UnmatchedRefund {
   friend bool operator==(const UnmatchedRefund&, const UnmatchedRefund&) = default;
 };
 
-enum class DisputeStatus : uint8_t { kOpen, kWon, kLost };
+// An inquiry is an undecided dispute during which the provider still accepts refunds.
+enum class DisputeStatus : uint8_t { kOpen, kInquiry, kWon, kLost };
+
+constexpr bool is_decided(DisputeStatus status) {
+  return status == DisputeStatus::kWon || status == DisputeStatus::kLost;
+}
 
 struct Dispute {
   std::string id;
@@ -146,12 +151,17 @@ struct Balance {
   shop::Part refunded;    // All refunds, whatever their status.
   shop::Part refundable;  // The total less `refunded` and the amount written off.
   shop::Part delivery_refundable;
-  bool disputed = false;  // A dispute is open or lost, which blocks shipments and refunds (B5).
+  bool disputed = false;  // A dispute is open or lost, so the provider refunds nothing (B5).
+  bool dispute_lost = false;
+  bool fraud_claimed = false;  // In a dispute or inquiry that is not won.
 };
 
 // Meaningful for a completed order. An amount that was written off is taken from all parts in
 // proportion, before any refund.
 Balance balance_of(const Record& record);
+
+// Returns true if a copy is left to ship or to return.
+bool has_copies_left(const Balance& balance);
 
 // Compares a record with the payment service's view of its refunds and disputes (docs/protocol.md
 // B2 to B5). All functions are pure.
@@ -178,7 +188,7 @@ struct ProviderChanges {
 };
 
 // Returns what `state` changes. A refund follows its newest attempt and only moves forward. A
-// dispute moves from open to lost to won, and may skip steps.
+// dispute moves from open or inquiry to lost to won, and may skip steps.
 ProviderChanges compare_with_provider(const Record& record, const ProviderState& state);
 
 // Returns the delay until the order's next sync, or nullopt if there is nothing to wait for.

@@ -46,7 +46,8 @@ constexpr Statement kReplaceUnmatched{
 constexpr Statement kStoreDispute{
     "INSERT INTO orders.dispute AS d (order_id, dispute_id, status, reason, amount_minor) "
     "VALUES ($1, $2, $3, $4, $5) ON CONFLICT (order_id, dispute_id) DO UPDATE "
-    "SET status = excluded.status, label_pending = d.label_pending OR excluded.status = 'won'"};
+    "SET status = excluded.status, reason = excluded.reason, amount_minor = excluded.amount_minor, "
+"label_pending = d.label_pending OR excluded.status = 'won' OR excluded.reason <> d.reason"};
 constexpr Statement kMarkLabelled{
     "UPDATE orders.dispute SET label_pending = false "
     "WHERE order_id = $1 AND dispute_id = $2 AND status = $3"};
@@ -57,7 +58,7 @@ constexpr Statement kRefundSummary{
     "count(*) FILTER (WHERE status = 'pending' AND status_changed_at < now() - interval '3 days' "
     " OR status = 'requested' AND status_changed_at < now() - interval '1 hour') AS overdue, "
     "(SELECT count(*) FROM orders.unmatched_refund) AS unmatched, "
-    "(SELECT count(*) FROM orders.dispute WHERE status = 'open') AS open_disputes, "
+    "(SELECT count(*) FROM orders.dispute WHERE status IN ('open', 'inquiry')) AS open_disputes, "
     "(SELECT ceil(extract(epoch FROM min(due_at) - now()) * 1000)::bigint FROM orders.refund_sync) "
     " AS next_sync_ms "
     "FROM orders.refund WHERE status NOT IN ('succeeded', 'paid_outside')"};
@@ -78,7 +79,7 @@ void store_dispute(Change& change, const Dispute& dispute) {
   const json::Object data{{"dispute_id", dispute.id}, {"status", to_text(dispute.status)}};
   if (std::ranges::count(change.order.disputes, dispute.id, &Dispute::id) == 0)
     change.record("dispute.opened", data);
-  if (dispute.status != DisputeStatus::kOpen) change.record("dispute.closed", data);
+  if (is_decided(dispute.status)) change.record("dispute.closed", data);
 }
 
 }  // namespace

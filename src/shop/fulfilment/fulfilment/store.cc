@@ -305,10 +305,11 @@ absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const ids::OrderId
                                         base::Deadline deadline) {
   const Command command{DurableWrite::kRefund, order_id};
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
-    const Status status = balance_of(change.order).status;
-    if (status == Status::kCanceled) return std::nullopt;
-    if (status != Status::kUnshipped)
+    const Balance balance = balance_of(change.order);
+    if (balance.status == Status::kCanceled) return std::nullopt;
+    if (balance.status != Status::kUnshipped)
       return Rejection{"too_late_to_cancel", "The order has been shipped."};
+    if (balance.disputed) return Rejection{"order_disputed", "Contact the shop."};
     const RefundRequest all{std::string(kReasonCanceledByBuyer), /*all=*/true, /*restock=*/true};
     if (auto rejection = add_refund(change, {}, all, pool.clock())) return rejection;
     change.record("order.canceled_after_payment", {{"refund_id", change.id}});

@@ -67,9 +67,9 @@ fulfilment::ProviderState provider_state_of(const contracts::payment::SyncRefund
   for (const auto& unmatched : reply.unmatched())
     state.unmatched.push_back({unmatched.provider_refund_id(), unmatched.amount_minor()});
   for (const auto& dispute : reply.disputes()) {
-    const DisputeStatus status = dispute.status() == "won"    ? DisputeStatus::kWon
-                                 : dispute.status() == "lost" ? DisputeStatus::kLost
-                                                              : DisputeStatus::kOpen;
+    DisputeStatus status = DisputeStatus::kOpen;
+    for (const auto other : {DisputeStatus::kInquiry, DisputeStatus::kWon, DisputeStatus::kLost})
+      if (dispute.status() == to_text(other)) status = other;
     state.disputes.push_back(
         {dispute.dispute_id(), status, dispute.reason(), dispute.amount_minor()});
   }
@@ -157,7 +157,7 @@ absl::StatusOr<fulfilment::Record> RefundWorker::sync_order(const ids::OrderId& 
   BOOKSTORE_ASSIGN_OR_RETURN(record, sync_refunds(services_, record, kRefundCallTimeoutMs));
   if (std::ranges::none_of(record.disputes, &fulfilment::Dispute::label_pending)) return record;
   BOOKSTORE_RETURN_IF_ERROR(ordering_routes::update_dispute_label(
-      services_.fraud, services_.pool, order_id, fulfilment::balance_of(record).disputed));
+      services_.fraud, services_.pool, order_id, fulfilment::balance_of(record).fraud_claimed));
   BOOKSTORE_RETURN_IF_ERROR(
       fulfilment::mark_disputes_labelled(services_.pool, record, database_deadline(services_)));
   return record;

@@ -17,7 +17,7 @@ using ordering_routes::read_body_fields;
 // In the order of SandboxEvent. `webhook` changes nothing at the provider.
 constexpr auto kSandboxEventNames = std::to_array<std::string_view>(
     {"webhook", "hold_refunds", "settle_refunds", "fail_refund", "dashboard_refund", "open_dispute",
-     "win_dispute", "lose_dispute"});
+     "win_dispute", "lose_dispute", "open_inquiry"});
 static_assert(kSandboxEventNames.size() == contracts::payment::SandboxEvent_ARRAYSIZE);
 constexpr int64_t kSandboxAmountMinorMax = 999'999'999'999;
 

@@ -59,19 +59,19 @@ absl::Status record_review_label(rpc::Client& fraud, const api::Call& call,
 }
 
 absl::Status update_dispute_label(rpc::Client& fraud, postgres::Pool& pool,
-                                  const ids::OrderId& order_id, bool disputed) {
+                                  const ids::OrderId& order_id, bool fraud_claimed) {
   const auto call = [&](const auto& method, const auto& request) {
     return fraud.call_and_wait(method, request, {.deadline = label_deadline(pool)});
   };
   contracts::fraud::GetAssessmentRequest query;
   query.set_order_id(order_id.value);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto current, call(contracts::fraud::kGetAssessment, query));
-  if (!disputed && current.label().recorded_by() == kDisputeLabelAuthor) {
+  if (!fraud_claimed && current.label().recorded_by() == kDisputeLabelAuthor) {
     contracts::fraud::WithdrawLabelRequest withdrawal;
     withdrawal.set_order_id(order_id.value);
     return call(contracts::fraud::kWithdrawLabel, withdrawal).status();
   }
-  if (!disputed || current.label().fraud()) return absl::OkStatus();
+  if (!fraud_claimed || current.label().fraud()) return absl::OkStatus();
   PutLabelsRequest request;
   contracts::fraud::Label& label = *request.add_labels()->mutable_label();
   label.set_order_id(order_id.value);

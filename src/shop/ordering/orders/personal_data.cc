@@ -24,7 +24,7 @@ constexpr Statement kTryLockRetention{
     "set_config('enable_sort', 'off', true)"};
 
 // Retention and erasure share the next two conditions on orders.orders o.
-// A lost dispute blocks shipments and refunds, so its order's parcel is no longer owed.
+// A lost dispute blocks shipments, so its order's parcel is no longer owed.
 constexpr char kOwesParcel[] = R"(
   (o.state || '' = 'completed' AND o.fulfilment IN ('unshipped', 'partly_shipped') AND NOT EXISTS (
     SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status = 'lost' OFFSET 0)))";
@@ -36,7 +36,7 @@ constexpr char kHasOpenClaim[] = R"(
     UNION ALL
     SELECT FROM orders.withdrawal w WHERE w.order_id = o.order_id AND num_nulls(w.closed_at) = 1
     UNION ALL
-    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status || '' = 'open'))";
+    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status || '' IN ('open', 'inquiry')))";
 
 // Ends the next four statements. Each starts with the predicate of a partial index.
 constexpr char kAndIsDue[] = R"(

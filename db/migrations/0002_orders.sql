@@ -423,10 +423,12 @@ CREATE INDEX dispute_open ON orders.dispute (opened_at) WHERE status IN ('open',
 CREATE INDEX dispute_lost ON orders.dispute (opened_at) WHERE status = 'lost';
 
 CREATE TABLE orders.withdrawal (
-  order_id    text PRIMARY KEY REFERENCES orders.orders,
+  order_id    text NOT NULL REFERENCES orders.orders,
   note        text NOT NULL,  -- written by the buyer; may be empty
-  declared_at timestamptz NOT NULL DEFAULT now(),
-  closed_at   timestamptz
+  declared_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+  closed_at   timestamptz,  -- all open withdrawals of an order are closed together
+  number      integer NOT NULL DEFAULT 1,
+  PRIMARY KEY (order_id, number)
 );
 CREATE INDEX withdrawal_open ON orders.withdrawal (declared_at) WHERE closed_at IS NULL;
 

@@ -121,6 +121,7 @@ function Shop() {
       <ErrorBoundary key={`${shownLanguage} ${route.path}`}><Suspense fallback={<main id="main" aria-busy tabIndex={-1} />}>{routeToPage(route)}</Suspense></ErrorBoundary>
       <footer className="foot small soft">
         <Link href="/help">{t('help.title')}</Link>
+        <Link href="/orders">{t('withdrawal.start')}</Link>
         <LegalLinks newTab={route.path === '/cart/checkout'} />
         {route.path !== '/cart/checkout' && <LanguageSwitch onChange={() => setShownLanguage(language)} />}
       </footer>

@@ -15,7 +15,8 @@ type Message = Schema<'Message'>;
 export const MESSAGES = '/admin/v1/messages';
 export const STATUSES: Record<Message['status'], string> = { kept: 'Kept, not sent', pending: 'Pending', delivered: 'Delivered', failed: 'Failed' };
 const MAIL_KINDS: Record<string, string> = {
-  confirmation: 'Order confirmation', not_completed: 'Order not completed', shipment: 'Shipment', refund: 'Refund', withdrawal: 'Withdrawal received', order_link: 'Link to the orders',
+  confirmation: 'Order confirmation', not_completed: 'Order not completed', cancellation: 'Cancellation received',
+  shipment: 'Shipment', refund: 'Refund', withdrawal: 'Withdrawal received', order_link: 'Link to the orders',
 };
 
 // Renders plain text with its http and https URLs as links.

@@ -125,7 +125,7 @@ bool has_copies_to_ship(const fulfilment::Record& record, const fulfilment::Bala
 std::string_view blocked_by(const fulfilment::Record& record, const fulfilment::Balance& balance) {
   if (balance.disputed || balance.fraud_claimed) return "dispute";
   if (!record.unmatched_refunds.empty()) return "unmatched_refund";
-  if (record.withdrawal && record.withdrawal->open) return "withdrawal";
+  if (record.has_open_withdrawal()) return "withdrawal";
   return balance.refunded.gross_minor > 0 && balance.refundable.gross_minor == 0 ? "refunded" : "";
 }
 

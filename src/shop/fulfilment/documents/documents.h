@@ -19,12 +19,13 @@ namespace bookstore::documents {
 enum class MailKind : uint8_t {
   kConfirmation,
   kNotCompleted,
+  kCancellation,  // By the buyer, after the payment.
   kShipment,
   kRefund,
   kWithdrawal,
   kOrderLink,
 };
-// "confirmation", "not_completed", "shipment", "refund", "withdrawal" or "order_link".
+// Returns the name in the API and in templates, such as "not_completed".
 std::string_view to_text(MailKind kind);
 std::optional<MailKind> mail_kind_from_text(std::string_view text);
 
@@ -36,8 +37,8 @@ struct Mail {
 };
 
 // Renders a mail in `record.language`, or in the shop's default language if that has no texts.
-// `detail` is the shipment's id for kShipment, the refund's id for kRefund and the link's URL for
-// kOrderLink; other kinds ignore it. kOrderLink reads only `record.language`. Returns NotFound if
+// `detail` is the shipment's id for kShipment, the refund's id for kRefund and kCancellation,
+// the number (from 1) for kWithdrawal and the link's URL for kOrderLink; other kinds ignore it. kOrderLink reads only `record.language`. Returns NotFound if
 // `record` lacks the shipment, the refund or the withdrawal.
 absl::StatusOr<Mail> render_mail(const Shop& shop, MailKind kind, const fulfilment::Record& record,
                                  std::string_view detail = {});

@@ -12,7 +12,7 @@ Shop example_shop(std::shared_ptr<const Templates> templates) {
                                      "+49 30 23125 000",
                                      "DE000000000"}};
   for (const std::string_view id : shop::kLegalPageIds)
-    settings.legal_pages[std::string(id)] = {{"en", ""}};
+    settings.legal_pages[std::string(id)] = {{"en", "", "Text of the page " + std::string(id)}};
   return {"Example Books", "https://shop.example",
           std::make_shared<const shop::Settings>(std::move(settings)), std::move(templates)};
 }
@@ -41,7 +41,7 @@ fulfilment::Record example_record() {
                        .tracking_number = "00340434",
                        .tracking_url = "https://carrier.example/track?id=00340434&language=en",
                        .lines = {{"bk_1", 2}}}};
-  record.withdrawal = {kOrderedMs + 5 * kOneDayMs, "One copy is enough.", false};
+  record.withdrawals = {{kOrderedMs + 5 * kOneDayMs, "One copy is enough.", false}};
   record.refunds = {{.id = "ref_1",
                      .created_at_ms = kOrderedMs + 8 * kOneDayMs,
                      .reason = "Returned in time",

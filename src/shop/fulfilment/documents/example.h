@@ -22,7 +22,7 @@ fulfilment::Record example_record();
 inline constexpr std::pair<MailKind, const char*> kExampleMails[] = {
     {MailKind::kConfirmation, ""},  {MailKind::kNotCompleted, ""},
     {MailKind::kShipment, "shp_1"}, {MailKind::kRefund, "ref_1"},
-    {MailKind::kWithdrawal, ""},    {MailKind::kOrderLink, "https://shop.example/orders#a&b"}};
+    {MailKind::kCancellation, "ref_1"}, {MailKind::kWithdrawal, "1"},    {MailKind::kOrderLink, "https://shop.example/orders#a&b"}};
 
 // Return the variables of each format text and of each document, by name. No array is empty.
 json::Object example_format_variables();

@@ -142,6 +142,19 @@ json::Object Variables::of_shop() const {
             {"vat_id", seller.vat_id}}}};
 }
 
+// A link is not a durable medium (CJEU C-49/11), so the confirmation contains these pages.
+json::Array Variables::legal_texts() const {
+  json::Array texts;
+  for (const std::string id : {"terms", "returns"}) {
+    const auto page = shop_.settings->legal_pages.find(id);
+    if (page == shop_.settings->legal_pages.end()) continue;
+    auto text = std::ranges::find(page->second, formats_.language(), &shop::LegalText::language);
+    if (text == page->second.end()) text = page->second.begin();
+    texts.push_back(json::Object{{"title", formats_.text("legal." + id)}, {"text", text->markdown}});
+  }
+  return texts;
+}
+
 json::Object Variables::line(const orders::Line& line, uint32_t quantity) const {
   return {{"book_id", line.book_id},
           {"title", line.title},
@@ -253,7 +266,7 @@ absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record&
                                                     std::string_view detail) const {
   switch (kind) {
     case MailKind::kConfirmation:
-      return json::Value(true);
+      return json::Object{{"legal_texts", legal_texts()}};
     case MailKind::kNotCompleted:
       return json::Object{{"canceled", record.order.state == orders::State::kCanceled ||
                                            record.order.reason == orders::kReasonCanceled}};
@@ -261,15 +274,20 @@ absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record&
       for (const fulfilment::Shipment& candidate : record.shipments)
         if (candidate.id == detail) return shipment(record, candidate);
       break;
+    case MailKind::kCancellation:
     case MailKind::kRefund:
       for (const fulfilment::Refund& candidate : record.refunds)
         if (candidate.id == detail) return refund(record, candidate);
       break;
     case MailKind::kWithdrawal:
-      if (!record.withdrawal) break;
-      return json::Object{{"date", formats_.date(record.withdrawal->declared_at_ms)},
-                          {"time", time_of_day(record.withdrawal->declared_at_ms)},
-                          {"note", record.withdrawal->note}};
+      for (size_t i = 0; i < record.withdrawals.size(); ++i) {
+        if (std::to_string(i + 1) != detail) continue;
+        const fulfilment::Withdrawal& withdrawal = record.withdrawals[i];
+        return json::Object{{"date", formats_.date(withdrawal.declared_at_ms)},
+                            {"time", time_of_day(withdrawal.declared_at_ms)},
+                            {"note", withdrawal.note}};
+      }
+      break;
     case MailKind::kOrderLink:
       return json::Object{{"url", detail}};
   }

@@ -45,7 +45,7 @@ std::string percent_digits(int32_t basis_points);
 
 // In the order of MailKind.
 inline constexpr auto kMailKindNames = std::to_array<std::string_view>(
-    {"confirmation", "not_completed", "shipment", "refund", "withdrawal", "order_link"});
+    {"confirmation", "not_completed", "cancellation", "shipment", "refund", "withdrawal", "order_link"});
 
 // Returns true if the buyer has been sent the money.
 bool is_paid(const fulfilment::Refund& refund);
@@ -73,6 +73,7 @@ class Variables {
 
  private:
   json::Object of_shop() const;
+  json::Array legal_texts() const;
   json::Object of_order(const fulfilment::Record& record) const;
   json::Object order_without_prices(const fulfilment::Record& record) const;
   void add_prices(json::Object& variables, const orders::Order& order) const;

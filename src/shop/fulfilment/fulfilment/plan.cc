@@ -246,6 +246,18 @@ Planned<Shipment> plan_shipment(const Record& record, const ShipmentRequest& req
   return shipment;
 }
 
+bool can_withdraw(const Record& record) {
+  return !record.shipments.empty() && has_copies_left(balance_of(record)) &&
+         record.withdrawals.size() < kWithdrawalsMax;
+}
+
+bool repeats_withdrawal(const Record& record, std::string_view note) {
+  if (!record.has_open_withdrawal()) return false;
+  const Withdrawal& last = record.withdrawals.back();
+  return last.note == note &&
+         (record.refunds.empty() || record.refunds.back().created_at_ms < last.declared_at_ms);
+}
+
 Planned<RefundPlan> plan_refund(const Record& record, const RefundRequest& request) {
   Balance balance = balance_of(record);
   RefundPlan plan;

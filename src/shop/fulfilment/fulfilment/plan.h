@@ -16,6 +16,7 @@ namespace bookstore::fulfilment {
 // Limits per order. Shipping or refunding all that is left is exempt, as is an unmatched refund.
 inline constexpr size_t kShipmentsMax = 100;
 inline constexpr size_t kRefundsMax = 50;
+inline constexpr size_t kWithdrawalsMax = 20;
 inline constexpr size_t kAttemptsPerRefundMax = 5;
 // How long a refund must have been `unknown` before it may be retried or paid outside (B3).
 inline constexpr base::DurationMs kUnknownWaitMs = 24 * 3'600'000;
@@ -77,6 +78,11 @@ struct RefundAction {
 std::optional<Rejection> check_version(const Record& record, int64_t version);
 
 Planned<Shipment> plan_shipment(const Record& record, const ShipmentRequest& request);
+
+// Returns true if it is too late for the buyer to cancel, and a copy has not been refunded.
+bool can_withdraw(const Record& record);
+// Returns true if the open withdrawal has this note, and no refund has followed it.
+bool repeats_withdrawal(const Record& record, std::string_view note);
 
 struct RefundPlan {
   Refund refund;  // Has one attempt, or none and the status kSucceeded if its amount is 0.

@@ -87,7 +87,7 @@ void read_dispute(const Row& row, Record& record) {
 }
 
 void read_withdrawal(const Row& row, Record& record) {
-  record.withdrawal = postgres::as<Withdrawal>(row);
+  record.withdrawals.push_back(postgres::as<Withdrawal>(row));
 }
 
 void read_resolution(const Row& row, Record& record) {
@@ -125,7 +125,7 @@ constexpr RecordRead kRecordReads[] = {
       "FROM orders.dispute WHERE order_id = ANY($1::text[]) ORDER BY opened_at, dispute_id"},
      read_dispute},
     {{"SELECT order_id, note, closed_at IS NULL AS open, declared_at FROM orders.withdrawal "
-      "WHERE order_id = ANY($1::text[])"},
+      "WHERE order_id = ANY($1::text[]) ORDER BY number"},
      read_withdrawal},
     {{"SELECT order_id, written_off_minor FROM payment.published_resolutions "
       "WHERE order_id = ANY($1::text[])"},

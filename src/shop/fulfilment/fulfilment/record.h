@@ -104,6 +104,8 @@ BOOST_DESCRIBE_STRUCT(Withdrawal, (), (declared_at_ms, note, open))
 
 // The order may be in any state. Only a completed one has shipments, refunds or disputes.
 struct Record {
+  bool has_open_withdrawal() const { return !withdrawals.empty() && withdrawals.back().open; }
+
   orders::Order order;  // order.revision is the version that requests must name.
   // The next three are empty once the order is anonymised.
   orders::Customer customer;
@@ -115,7 +117,7 @@ struct Record {
   std::vector<Refund> refunds;
   std::vector<UnmatchedRefund> unmatched_refunds;
   std::vector<Dispute> disputes;
-  std::optional<Withdrawal> withdrawal;
+  std::vector<Withdrawal> withdrawals;
   int64_t written_off_minor = 0;  // The part of the total that was never captured.
 };
 

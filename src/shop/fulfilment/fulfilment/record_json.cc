@@ -113,7 +113,7 @@ json::Object fulfilment_json(const Record& record, base::WallMs now_ms) {
                         {"reason", dispute.reason},
                         {"amount", money_json(record, dispute.amount_minor)}};
   });
-  if (record.withdrawal) object["withdrawal"] = json::encode(*record.withdrawal);
+  object["withdrawals"] = json::encode(record.withdrawals);
   return object;
 }
 

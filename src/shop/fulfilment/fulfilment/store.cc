@@ -157,9 +157,9 @@ constexpr Statement kRequestSync{"SELECT orders.request_refund_sync($1)"};
 constexpr Statement kDeleteUnmatched{
     "DELETE FROM orders.unmatched_refund WHERE order_id = $1 AND provider_refund_id = $2"};
 constexpr Statement kInsertWithdrawal{
-    "INSERT INTO orders.withdrawal (order_id, note) VALUES ($1, $2)"};
+    "INSERT INTO orders.withdrawal (order_id, number, note) VALUES ($1, $2, $3)"};
 constexpr Statement kCloseWithdrawal{
-    "UPDATE orders.withdrawal SET closed_at = now() WHERE order_id = $1"};
+    "UPDATE orders.withdrawal SET closed_at = coalesce(closed_at, now()) WHERE order_id = $1"};
 
 std::string new_id(const char* prefix, const base::Clock& clock) {
   base::SystemRandom random;
@@ -178,7 +178,7 @@ void submit_attempt(Change& change, Refund& refund, const base::Clock& clock) {
 }
 
 void close_open_withdrawal(Change& change) {
-  if (!change.order.withdrawal || !change.order.withdrawal->open) return;
+  if (!change.order.has_open_withdrawal()) return;
   change.writes.add(kCloseWithdrawal, {change.order.order.id.value});
   change.record("withdrawal.closed");
 }
@@ -248,11 +248,9 @@ std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
   store_parts(change, refund);
   adjust_stock(change, refund);
   change.record_refund("created", refund);
-  // A withdrawal also covers the copies that are not shipped yet.
-  const bool has_return = std::ranges::any_of(change.order.refunds, [](const Refund& each) {
-    return std::ranges::any_of(each.parts, &RefundPart::returned);
-  });
-  if (has_return && std::ranges::none_of(balance_of(change.order).lines, &LineBalance::to_ship))
+  // The shop cannot tell which books a withdrawal covers, so the owner closes a partial one.
+  const Balance left = balance_of(change.order);
+  if (!has_copies_left(left) && (left.refundable.gross_minor == 0 || left.dispute_lost))
     close_open_withdrawal(change);
   return std::nullopt;
 }
@@ -313,9 +311,6 @@ absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const ids::OrderId
     const RefundRequest all{std::string(kReasonCanceledByBuyer), /*all=*/true, /*restock=*/true};
     if (auto rejection = add_refund(change, {}, all, pool.clock())) return rejection;
     change.record("order.canceled_after_payment", {{"refund_id", change.id}});
-    // The refund's e-mail confirms the cancellation, and no sync reports a refund without money.
-    if (const Refund& added = change.order.refunds.back(); added.amount.gross_minor == 0)
-      change.record_refund("succeeded", added);
     return std::nullopt;
   });
 }
@@ -324,14 +319,14 @@ absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const ids::Orde
                                            const std::string& note, base::Deadline deadline) {
   const Command command{DurableWrite::kWithdrawal, order_id};
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
-    if (const auto& earlier = change.order.withdrawal) {
-      if (earlier->open) return std::nullopt;
-      return Rejection{"action_refused", "The order's withdrawal is closed. Contact the shop."};
+    const std::string stored_note = change.order.anonymised ? "" : note;
+    if (repeats_withdrawal(change.order, stored_note)) return std::nullopt;
+    if (!can_withdraw(change.order)) {
+      return Rejection{"action_refused", "The order has no book to return, or too many withdrawals. Contact the shop."};
     }
-    if (std::ranges::none_of(balance_of(change.order).lines, &LineBalance::returnable))
-      return Rejection{"action_refused", "The order has no shipped book that can be returned."};
-    change.writes.add(kInsertWithdrawal, {order_id.value, change.order.anonymised ? "" : note});
-    change.record("withdrawal.declared");
+    const size_t number = change.order.withdrawals.size() + 1;
+    change.writes.add(kInsertWithdrawal, {order_id.value, number, stored_note});
+    change.record("withdrawal.declared", {{"withdrawal", number}});
     return std::nullopt;
   });
 }

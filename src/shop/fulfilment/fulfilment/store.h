@@ -61,7 +61,7 @@ struct RequestKey {
 
 absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const RequestKey& key,
                              const ShipmentRequest& request, base::Deadline deadline);
-// Also restocks, and closes a withdrawal once a copy is returned and none is left to ship.
+// Also adjusts the stock, and closes the withdrawals once nothing is left to refund.
 absl::StatusOr<Outcome> refund(postgres::Pool& pool, const Target& target, const RequestKey& key,
                                const RefundRequest& request, base::Deadline deadline);
 absl::StatusOr<Outcome> act_on_refund(postgres::Pool& pool, const Target& target,
@@ -74,8 +74,8 @@ absl::StatusOr<Outcome> close_withdrawal(postgres::Pool& pool, const Target& tar
 // already Status::kCanceled. Rejections: too_late_to_cancel, order_disputed, action_refused.
 absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const ids::OrderId& order_id,
                                         base::Deadline deadline);
-// Succeeds without a change if the order already has a withdrawal. Rejects with action_refused if
-// no shipped copy is left to return. The caller validates `note`.
+// Succeeds without a change if repeats_withdrawal(), and otherwise rejects with action_refused
+// unless can_withdraw(). The caller validates `note`.
 absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const ids::OrderId& order_id,
                                            const std::string& note, base::Deadline deadline);
 

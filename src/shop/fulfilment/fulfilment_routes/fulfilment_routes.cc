@@ -218,7 +218,7 @@ constexpr api::Route kCreateRefund{
     .summary = "Refund an order",
     .description =
         "Records a refund and restocks in one transaction. The provider pays it afterwards. An "
-        "open withdrawal is closed once a copy is returned and none is left to ship.",
+        "open withdrawal is closed once nothing is left to refund. After a lost dispute, a refund of copies has the amount 0.",
     .scope = operators::kOrders,
     .audit = "order.refund",
     .parameters =
@@ -261,7 +261,7 @@ constexpr api::Route kCloseWithdrawal{
     .path = "/admin/v1/orders/{id}/withdrawal/close",
     .id = "closeWithdrawal",
     .summary = "Close a withdrawal",
-    .description = "Closes the buyer's open withdrawal without a refund.",
+    .description = "Closes the buyer's open withdrawals without a further refund.",
     .scope = operators::kOrders,
     .audit = "withdrawal.close",
     .parameters = {{"id", "OrderId"}},

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <functional>
 
 #include "api/customer_auth.h"
@@ -49,17 +48,16 @@ http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
     if (refund.amount.gross_minor > 0)
       refunds.push_back(buyer_refund_json(refund, record.order.total.currency));
   }
-  const bool has_returnable_copy =
-      std::ranges::any_of(balance.lines, [](const auto& line) { return line.returnable > 0; });
   json::Object body{{"order_id", record.order.id.value},
                     {"version", record.order.revision},
                     {"status", fulfilment::to_text(balance.status)},
                     {"shipments", std::move(shipments)},
                     {"refunds", std::move(refunds)},
-                    {"can_withdraw", has_returnable_copy && !record.withdrawal}};
-  if (record.withdrawal) {
-    body["withdrawal"] = {{"declared_at", base::format_rfc3339(record.withdrawal->declared_at_ms)},
-                          {"note", record.withdrawal->note}};
+                    {"can_withdraw", fulfilment::can_withdraw(record)}};
+  if (!record.withdrawals.empty()) {
+ const fulfilment::Withdrawal& newest = record.withdrawals.back();
+    body["withdrawal"] = {{"declared_at", base::format_rfc3339(newest.declared_at_ms)},
+                          {"note", newest.note}};
   }
   http::Response response = http::json_response(200, body);
   response.headers.set("Cache-Control", "no-store");
@@ -123,8 +121,8 @@ constexpr api::Route kDeclareWithdrawal{
     .summary = "Withdraw from a purchase",
     .description =
         "Declares the buyer's withdrawal after a shipment. The shop acknowledges it by e-mail, and "
-        "an operator decides on the refund. The request is idempotent: a repeat changes nothing "
-        "and keeps the first note.",
+        "an operator decides on the refund. A repeat with the same note changes nothing until "
+ "the shop has acted. An order can have 20 withdrawals.",
     .caller = api::Caller::kCustomer,
     .limit = api::Limit::kOrder,
     .dispatch = api::Dispatch::kPurchase,

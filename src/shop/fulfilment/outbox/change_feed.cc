@@ -34,11 +34,12 @@ constexpr postgres::Statement kDispatchChanges{R"(
     SELECT position, 0 AS destination_id, order_id,
       CASE WHEN type = 'order.completed' THEN 'confirmation'
            WHEN data @> '{"card_was_held": true}' THEN 'not_completed'
+           WHEN type = 'order.canceled_after_payment' THEN 'cancellation'
            WHEN type = 'shipment.created' THEN 'shipment'
            WHEN type = 'refund.succeeded' THEN 'refund'
            WHEN type = 'withdrawal.declared' THEN 'withdrawal' END AS kind,
-      coalesce(data ->> 'shipment_id', data ->> 'refund_id', '') AS reference, '' AS body,
-      $2 AS status
+      coalesce(data ->> 'shipment_id', data ->> 'refund_id', data ->> 'withdrawal', '') AS reference,
+      '' AS body, $2 AS status
     FROM placed
     UNION ALL
     SELECT position, destination_id, order_id, type, change_id, body, 'pending'

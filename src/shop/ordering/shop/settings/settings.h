@@ -70,6 +70,7 @@ inline constexpr auto kLegalPageIds =
 struct LegalText {
   std::string language;  // ISO 639
   std::string html;      // Has no scripts, so it can be inserted into a page as it is.
+  std::string markdown = {};  // As the owner wrote it.
 };
 
 struct Settings {

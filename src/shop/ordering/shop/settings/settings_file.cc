@@ -259,7 +259,7 @@ absl::Status read_legal_pages(const fs::path& folder, const std::vector<std::str
       }
       if (!text.ok()) return absl::InvalidArgumentError(text.status().message());
       BOOKSTORE_ASSIGN_OR_RETURN(std::string html, legal_html(file, *text, live));
-      settings.legal_pages[std::string(id)].push_back({language, std::move(html)});
+      settings.legal_pages[std::string(id)].push_back({language, std::move(html), *text});
     }
   }
   return absl::OkStatus();

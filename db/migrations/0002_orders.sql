@@ -35,7 +35,8 @@ CREATE TABLE orders.orders (
   customer_id       text    CHECK (customer_id ~ '^cus_[0-9A-Z]{26}$'),
   customer_name     text    NOT NULL,
   customer_email    text    NOT NULL,
-  customer_key      bytea   NOT NULL,  -- HMAC of the e-mail address
+  customer_key      bytea   NOT NULL,  -- HMAC of the e-mail address at checkout
+  email_version     integer NOT NULL DEFAULT 0,  -- the number of corrections of the address (B11)
   language          text,              -- of the shopper's pages (ISO 639); NULL if unknown
   -- line1, line2, city, region, postal_code, country
   billing_address   text[]  NOT NULL CHECK (cardinality(billing_address) = 6),
@@ -357,7 +358,8 @@ CREATE TABLE orders.shipment (
   -- SHA-256 of the Idempotency-Key and of the body of the request that created the row.
   request_key     bytea,
   request_hash    bytea,
-  created_at      timestamptz NOT NULL DEFAULT clock_timestamp()
+  created_at      timestamptz NOT NULL DEFAULT clock_timestamp(),
+  voided          text CHECK (voided IN ('never_sent', 'lost'))  -- NULL unless voided (B10)
 );
 CREATE INDEX shipment_by_order ON orders.shipment (order_id);
 

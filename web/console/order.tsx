@@ -152,7 +152,8 @@ export function OrderPage({ id }: { id: string }) {
     }, (failure) => setError(errorMessage(failure)));
   }, []);
   const inProgress = order !== null && (IN_PROGRESS.includes(order.status) || (order.status === 'needs_attention' && Boolean(order.operator.payment_resolution)));
-  usePolling(inProgress, order?.version, () => fetchJson<Order>(`/admin/v1/orders/${order!.id}`).then(setOrder, () => {}));
+  const reload = () => fetchJson<Order>(`/admin/v1/orders/${order!.id}`).then(setOrder, () => {});
+  usePolling(inProgress, order?.version, reload);
   // The timeline has no event for the end of the wait for a payment.
   const paymentOutcome = order?.operator.pay_until ? order.status.replace('_', ' ') : undefined;
   const attempts = useMemo(() => timeline && [
@@ -168,7 +169,7 @@ export function OrderPage({ id }: { id: string }) {
         {order.status === 'needs_attention' && <div className="notice wait"><p>{attentionTitle(order.reason)}</p><p>{attentionDetails(order)}</p></div>}
         <div className="order-columns">
           <OrderSummary order={order} />
-          {order.status === 'completed' ? <OrderFulfilment orderId={order.id} /> : <OrderMessages orderId={order.id} version={order.version} />}
+          {order.status === 'completed' ? <OrderFulfilment order={order} reloadOrder={reload} /> : <OrderMessages orderId={order.id} version={order.version} />}
         </div>
         <OrderFraudSection order={order} />
         <OrderActions order={order} setOrder={setOrder} />

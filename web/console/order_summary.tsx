@@ -19,7 +19,7 @@ export function OrderSummary({ order }: { order: Order }) {
       <PaymentResolution order={order} />
       {anonymised_at
         ? <p>Personal data removed on {date(anonymised_at)}. Country: {billing_address.country}</p>
-        : <p><bdi>{customer.name}</bdi>, <a href={`mailto:${customer.email}`}>{customer.email}</a>, <bdi>{formatAddress(billing_address)}</bdi></p>}
+        : <p><bdi>{customer.name}</bdi>, <a href={`mailto:${customer.email.split('@').map(encodeURIComponent).join('@')}`}>{customer.email}</a>, <bdi>{formatAddress(billing_address)}</bdi></p>}
       {shipping_address && !anonymised_at && <p>Ships to <bdi>{shipping_address.name}</bdi>, <bdi>{formatAddress(shipping_address)}</bdi></p>}
     </section>
   );

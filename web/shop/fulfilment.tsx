@@ -54,7 +54,7 @@ export function Fulfilment({ order: { id, version, lines } }: { order: OwnOrder 
         <input type="hidden" name="access_token" value={linkToken(id) ?? store.read().token ?? ''} />
         <button className="button second">{t('order.receipt')}</button>
       </form>
-      {details?.can_withdraw && <Withdrawal id={id} onDeclared={(next) => { setDetails(next); list.current?.focus(); }} />}
+      {details?.can_withdraw && <Withdrawal key={details.withdrawal?.declared_at} id={id} onDeclared={(next) => { setDetails(next); list.current?.focus(); }} />}
     </div>
   );
 }

@@ -25,7 +25,7 @@ absl::StatusOr<Shopper> authenticate_shopper(const Call& call, TokenPolicy polic
 
 absl::StatusOr<std::string> authenticate_customer(const Call& call, TokenPolicy policy) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Shopper shopper, authenticate_shopper(call, policy));
-  if (!shopper.linked_order.value.empty() && policy != TokenPolicy::kIgnoreInvalid)
+  if (!shopper.linked_order.id.value.empty() && policy != TokenPolicy::kIgnoreInvalid)
     return problem("customer_token_invalid");
   return shopper.customer_id;
 }

@@ -30,7 +30,7 @@ absl::StatusOr<std::string> authenticate_customer(const Call& call, TokenPolicy 
 // is set, and none for an anonymous request.
 struct Shopper {
   std::string customer_id = {};
-  ids::OrderId linked_order = {};
+  keys::LinkedOrder linked_order = {};
 };
 
 // Returns nullopt unless `token` is a valid customer token or the valid token of an order link.

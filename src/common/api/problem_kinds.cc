@@ -52,6 +52,7 @@ constexpr ProblemKind kKinds[] = {
     {"no_such_label", 404, "The order has no label", false, 0},
     {"no_such_list_entry", 404, "There is no such list entry", false, 0},
     {"no_such_refund", 404, "There is no such refund", false, 0},
+    {"no_such_shipment", 404, "There is no such shipment", false, 0},
     {"no_such_voucher", 404, "There is no such voucher", false, 0},
     {"no_such_message", 404, "There is no such message", false, 0},
     {"no_such_endpoint", 404, "There is no such webhook endpoint", false, 0},

@@ -16,12 +16,12 @@ constexpr size_t kMaxTokenSize = 128;
 
 // Parses a positive decimal number. Rejects signs and leading zeros, so that each time has exactly
 // one encoding.
-std::optional<int64_t> parse_seconds(std::string_view text) {
+std::optional<int64_t> parse_positive(std::string_view text) {
   if (text.empty() || text.front() < '1' || text.front() > '9') return std::nullopt;
-  int64_t seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
+  int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return seconds;
+  return number;
 }
 
 std::string sign_subject(const KeyRing& key, std::string_view purpose, std::string_view subject,
@@ -36,7 +36,7 @@ std::string_view verified_subject(const KeyRing& key, std::string_view purpose,
   const std::string_view fields = key.verify(purpose, token).value_or("");
   const size_t dot = fields.find('.');
   if (dot == std::string_view::npos) return {};
-  const auto expiry_seconds = parse_seconds(fields.substr(dot + 1));
+  const auto expiry_seconds = parse_positive(fields.substr(dot + 1));
   if (!expiry_seconds || now_ms / 1'000 >= *expiry_seconds) return {};
   return fields.substr(0, dot);
 }
@@ -63,13 +63,17 @@ std::optional<std::string> CustomerTokens::verify(std::string_view token,
   return valid_customer_id(id) ? std::optional(std::string(id)) : std::nullopt;
 }
 
-std::string CustomerTokens::issue_link(const ids::OrderId& order_id, base::WallMs since_ms) const {
-  return sign_subject(platform_key_, kLinkPurpose, order_id.value, since_ms + kOrderLinkLifetimeMs);
+std::string CustomerTokens::issue_link(const LinkedOrder& link, base::WallMs since_ms) const {
+  return sign_subject(platform_key_, kLinkPurpose, link.id.value + "-" + std::to_string(link.email_version), since_ms + kOrderLinkLifetimeMs);
 }
 
-std::optional<ids::OrderId> CustomerTokens::verify_link(std::string_view token,
+std::optional<LinkedOrder> CustomerTokens::verify_link(std::string_view token,
                                                         base::WallMs now_ms) const {
-  return ids::parse_order_id(verified_subject(platform_key_, kLinkPurpose, token, now_ms));
+  const std::string_view subject = verified_subject(platform_key_, kLinkPurpose, token, now_ms);
+  const size_t dash = subject.find('-');
+  const auto order_id = ids::parse_order_id(subject.substr(0, dash));
+  if (!order_id) return std::nullopt;
+  return LinkedOrder{*order_id, parse_positive(subject.substr(dash + 1)).value_or(0)};
 }
 
 }  // namespace bookstore::keys

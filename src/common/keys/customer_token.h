@@ -18,6 +18,14 @@ inline constexpr base::DurationMs kOrderLinkLifetimeMs = 24 * 60 * 60 * 1'000;
 // Returns true if `text` is "cus_" followed by 26 digits or uppercase letters.
 bool valid_customer_id(std::string_view text);
 
+// The subject of an order link. A correction of the order's e-mail address increments the version,
+// which revokes the link (docs/protocol.md B11).
+struct LinkedOrder {
+  ids::OrderId id;
+  int64_t email_version = 0;
+  friend bool operator==(const LinkedOrder&, const LinkedOrder&) = default;
+};
+
 // Issues and verifies the bearer tokens that identify returning customers. A token contains the
 // version of the platform key, the customer id and an expiry time in Unix seconds:
 //   v1.cus_01J8….1767225600.<hex HMAC-SHA256 of everything before the last dot>
@@ -38,8 +46,8 @@ class CustomerTokens {
 
   // Like issue() and verify(), for the token of an order link (ADR 95). It has an order id in place
   // of the customer id, expires after kOrderLinkLifetimeMs, and is not valid as a customer token.
-  std::string issue_link(const ids::OrderId& order_id, base::WallMs since_ms) const;
-  std::optional<ids::OrderId> verify_link(std::string_view token, base::WallMs now_ms) const;
+  std::string issue_link(const LinkedOrder& link, base::WallMs since_ms) const;
+  std::optional<LinkedOrder> verify_link(std::string_view token, base::WallMs now_ms) const;
 
  private:
   const KeyRing& platform_key_;

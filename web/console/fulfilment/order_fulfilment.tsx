@@ -2,39 +2,46 @@
 import { useRef, useState } from 'react';
 import { money } from '../../shared/money';
 import { withBase } from '../../shared/site';
+import type { Order } from '../action_effects';
 import { LoadError } from '../components';
 import { date } from '../format';
 import { OrderMessages } from '../messages/message_list';
 import { useOutcome } from '../outcome';
 import { usePolling, useResource } from '../requests';
 import { NeedsScope } from '../session';
+import { EmailForm, RecipientForm, TrackingForm } from './corrections';
 import { RefundForm } from './refund_form';
 import { ActionButtons, Refunds, UnmatchedRefunds, titleOf, type ActionProps } from './refunds';
 import { ShipmentForm } from './shipment_form';
-import { FULFILMENT_STATUSES, type Fulfilment } from './types';
+import { FULFILMENT_STATUSES, type Fulfilment, type Shipment } from './types';
 
 const DISPUTES = {
   open: 'Shipments and refunds are blocked until it is decided. Submit your evidence in the provider’s dashboard.',
-  lost: 'The bank has returned the money to the customer. Shipments and refunds stay blocked.',
+  inquiry: 'The customer’s bank has a question. Respond in the provider’s dashboard, or refund the order to avoid a chargeback.',
+  lost: 'The bank has returned the money to the customer. Nothing more can be shipped or paid.',
   won: 'You keep the money.',
 };
 
 const Disputes = ({ fulfilment }: { fulfilment: Fulfilment }) => fulfilment.disputes.map(({ id, status, reason, amount }) => (
   <div key={id} className={status === 'won' ? 'notice' : 'notice bad'}>
-    <p>A dispute of {money(amount)} is {status}{reason && ` (${reason.replaceAll('_', ' ')})`}.</p>
+    <p>{status === 'inquiry' ? `An inquiry about ${money(amount)} is open` : `A dispute of ${money(amount)} is ${status}`}{reason && ` (${reason.replaceAll('_', ' ')})`}.</p>
     <p>{DISPUTES[status]}</p>
   </div>
 ));
 
-function Withdrawal(props: ActionProps) {
-  const { withdrawal, order_id } = props.fulfilment;
-  const close = { name: 'Close without a refund', path: `orders/${order_id}/withdrawal/close`, question: 'Close the withdrawal without a further refund?', done: 'The withdrawal is closed.' };
-  return withdrawal && (
-    <div className={withdrawal.open ? 'notice wait' : 'notice'}>
-      <p>The customer withdrew from the purchase on {date(withdrawal.declared_at)}.</p>
-      {withdrawal.note && <p>Their note: “<bdi>{withdrawal.note}</bdi>”</p>}
-      <p>{withdrawal.open ? 'Refund the returned books and any unshipped ones to close the withdrawal.' : 'The withdrawal is closed.'}</p>
-      {withdrawal.open && <ActionButtons {...props} actions={[close]} />}
+const hasOpenWithdrawal = ({ withdrawals }: Fulfilment) => withdrawals.some(({ open }) => open);
+
+function Withdrawals(props: ActionProps) {
+  const { withdrawals, order_id } = props.fulfilment;
+  const open = hasOpenWithdrawal(props.fulfilment);
+  const close = { name: 'Close the withdrawal', path: `orders/${order_id}/withdrawal/close`, question: 'Close the withdrawal without a further refund?', done: 'The withdrawal is closed.' };
+  return withdrawals.length > 0 && (
+    <div className={open ? 'notice wait' : 'notice'}>
+      {withdrawals.map(({ declared_at, note }, i) => (
+        <p key={i}>The customer withdrew from the purchase on {date(declared_at)}.{note && <> Their note: “<bdi>{note}</bdi>”</>}</p>
+      ))}
+      <p>{open ? 'A refund of everything closes the withdrawal. If the customer keeps some books, refund the others and then close it.' : 'The withdrawal is closed.'}</p>
+      {open && <ActionButtons {...props} actions={[close]} />}
     </div>
   );
 }
@@ -48,47 +55,84 @@ const Lines = ({ fulfilment }: { fulfilment: Fulfilment }) => (
   </table>
 );
 
-const Shipments = ({ fulfilment }: { fulfilment: Fulfilment }) => fulfilment.shipments.length > 0 && <>
-  <h3>Shipments</h3>
-  <ul className="records" aria-label="Shipments">{fulfilment.shipments.map(({ id, created_at, carrier, tracking_number, tracking_url, lines }) => (
-    <li key={id}>
+const VOID_REASONS = {
+  never_sent: { name: 'never sent', question: 'Was this parcel never sent? Its books return to the packing list.' },
+  lost: { name: 'lost', question: 'Is this parcel lost? Its books return to the packing list, and new copies are taken from the stock.' },
+};
+
+function ShipmentItem({ shipment, ...props }: ActionProps & { shipment: Shipment }) {
+  const { id, created_at, carrier, tracking_number, tracking_url, lines, voided } = shipment;
+  const [editing, setEditing] = useState(false);
+  const item = useRef<HTMLLIElement>(null);
+  const voids = Object.entries(VOID_REASONS).map(([reason, { name, question }]) => (
+    { name: `Void as ${name}`, question, path: `orders/${props.fulfilment.order_id}/shipments/${id}/void`, fields: { reason }, done: 'The shipment is voided.' }));
+  return (
+    <li ref={item} tabIndex={-1}>
       <p><b><bdi>{carrier}</bdi></b> {tracking_url ? <a href={tracking_url} target="_blank" rel="noreferrer">{tracking_number || 'Tracking'}</a> : tracking_number}</p>
-      <p className="soft">{date(created_at)}</p>
-      <ul>{lines.map(({ book_id, quantity }) => <li key={book_id}>{quantity} × <bdi>{titleOf(fulfilment, book_id)}</bdi></li>)}</ul>
+      <p className="soft">{date(created_at)}{voided && <>, <b>voided as {VOID_REASONS[voided].name}</b></>}</p>
+      <ul>{lines.map(({ book_id, quantity }) => <li key={book_id}>{quantity} × <bdi>{titleOf(props.fulfilment, book_id)}</bdi></li>)}</ul>
+      {!voided && (editing
+        ? <TrackingForm {...props} shipment={shipment} onClose={() => { setEditing(false); item.current?.focus(); }} />
+        : <ActionButtons {...props} actions={voids}><button className="button second" onClick={() => setEditing(true)}>Edit tracking</button></ActionButtons>)}
     </li>
-  ))}</ul>
+  );
+}
+
+const Shipments = (props: ActionProps) => props.fulfilment.shipments.length > 0 && <>
+  <h3>Shipments</h3>
+  <ul className="records" aria-label="Shipments">{props.fulfilment.shipments.map((shipment) => <ShipmentItem key={shipment.id} {...props} shipment={shipment} />)}</ul>
 </>;
 
 const hasCopiesToShip = ({ lines }: Fulfilment) => lines.some(({ to_ship }) => to_ship > 0);
-const isDisputed = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status !== 'won');
+const isDisputed = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status === 'open' || status === 'lost');
+const canShip = (fulfilment: Fulfilment) => hasCopiesToShip(fulfilment) && fulfilment.refundable.minor > 0
+  && fulfilment.disputes.every(({ status, reason }) => status === 'won' || (status === 'inquiry' && reason !== 'fraudulent'));
 
-function Forms({ fulfilment, report }: ActionProps) {
+// After a lost dispute, a refund of copies moves no money.
+function EndAfterLostDispute(props: ActionProps) {
+  const { order_id, lines, disputes } = props.fulfilment;
+  const unshipped = lines.filter(({ to_ship }) => to_ship > 0).map(({ book_id, to_ship }) => ({ book_id, quantity: to_ship, restock: true }));
+  const end = {
+    name: 'End the order', path: `orders/${order_id}/refunds`, fields: { reason: 'Lost dispute', lines: unshipped },
+    question: 'Put the unshipped books back in stock? No money is sent.', done: 'The order is ended.',
+  };
+  return unshipped.length > 0 && disputes.some(({ status }) => status === 'lost') && <ActionButtons {...props} actions={[end]} />;
+}
+
+const FORM_BUTTONS = { shipment: 'Record shipment', refund: 'Refund', recipient: 'Change recipient', email: 'Change e-mail address' };
+type FormName = keyof typeof FORM_BUTTONS;
+
+function Forms({ fulfilment, report, order }: ActionProps & { order: Order }) {
   const { order_id, version, lines, refundable } = fulfilment;
-  const [chosen, setOpen] = useState<'shipment' | 'refund'>();
+  const [chosen, setOpen] = useState<FormName>();
   const buttons = useRef<HTMLDivElement>(null);
-  const close = () => { setOpen(undefined); buttons.current?.focus(); };
-  const canShip = hasCopiesToShip(fulfilment);
-  const canRefund = canShip || refundable.minor > 0 || lines.some(({ returnable }) => returnable > 0);
+  const props = { fulfilment, report, onClose: () => { setOpen(undefined); buttons.current?.focus(); } };
+  const allowed = {
+    shipment: canShip(fulfilment),
+    refund: !isDisputed(fulfilment) && (refundable.minor > 0 || lines.some(({ to_ship, returnable }) => to_ship + returnable > 0)),
+    recipient: canShip(fulfilment) && !order.operator.anonymised_at,
+    email: !order.operator.anonymised_at,
+  };
   // A concurrent change may leave nothing to ship or refund.
-  const open = chosen && { shipment: canShip, refund: canRefund }[chosen] ? chosen : undefined;
-  if (isDisputed(fulfilment)) return null;
+  const open = chosen && allowed[chosen] ? chosen : undefined;
   return <>
-    <div ref={buttons} className="actions" tabIndex={-1}>{!open && <>
-      {canShip && <button className="button" onClick={() => setOpen('shipment')}>Record shipment</button>}
-      {canRefund && <button className="button second" onClick={() => setOpen('refund')}>Refund</button>}
-    </>}</div>
-    {open === 'shipment' && <ShipmentForm orderId={order_id} version={version} lines={lines} report={report} onClose={close} />}
-    {open === 'refund' && <RefundForm fulfilment={fulfilment} report={report} onClose={close} />}
+    <div ref={buttons} className="actions" tabIndex={-1}>{!open && (Object.keys(allowed) as FormName[]).filter((name) => allowed[name]).map((name) => (
+      <button key={name} className={name === 'shipment' ? 'button' : 'button second'} onClick={() => setOpen(name)}>{FORM_BUTTONS[name]}</button>
+    ))}</div>
+    {open === 'shipment' && <ShipmentForm {...props} orderId={order_id} version={version} lines={lines} />}
+    {open === 'refund' && <RefundForm {...props} />}
+    {open === 'recipient' && <RecipientForm {...props} order={order} />}
+    {open === 'email' && <EmailForm {...props} order={order} />}
   </>;
 }
 
-const hasPackingSlip = (fulfilment: Fulfilment) => hasCopiesToShip(fulfilment) && !isDisputed(fulfilment) && fulfilment.unmatched_refunds.length === 0
-  && !fulfilment.withdrawal?.open && fulfilment.refundable.minor > 0;
+const hasPackingSlip = (fulfilment: Fulfilment) => canShip(fulfilment) && fulfilment.unmatched_refunds.length === 0 && !hasOpenWithdrawal(fulfilment);
 
-export function OrderFulfilment({ orderId }: { orderId: string }) {
+export function OrderFulfilment({ order, reloadOrder }: { order: Order; reloadOrder: () => void }) {
+  const orderId = order.id;
   const { data: fulfilment, error, reload } = useResource<Fulfilment>(`/admin/v1/orders/${orderId}/fulfilment`);
   usePolling(fulfilment?.refunds.some(({ status }) => status === 'requested' || status === 'pending') ?? false, fulfilment?.version, reload);
-  const { report, outcome } = useOutcome(reload);
+  const { report, outcome } = useOutcome(() => { reload(); reloadOrder(); });
   const props = fulfilment && { fulfilment, report };
   return (
     <section className="fulfilment" aria-labelledby="fulfilment-title" aria-busy={!fulfilment && !error}>
@@ -101,10 +145,11 @@ export function OrderFulfilment({ orderId }: { orderId: string }) {
           {hasPackingSlip(fulfilment) && <> · <a href={withBase(`/admin/v1/packing/slips?orders=${orderId}`)} target="_blank">Packing slip</a></>}
         </p>
         <Disputes {...props} />
-        <Withdrawal {...props} />
+        <EndAfterLostDispute {...props} />
+        <Withdrawals {...props} />
         <UnmatchedRefunds {...props} />
         <Lines {...props} />
-        <NeedsScope scope="orders" task="Shipping and refunding"><Forms {...props} /></NeedsScope>
+        <NeedsScope scope="orders" task="Shipping and refunding"><Forms {...props} order={order} /></NeedsScope>
         <Shipments {...props} />
         <Refunds {...props} />
         <OrderMessages orderId={orderId} version={fulfilment.version} />

@@ -67,7 +67,7 @@ type Preview = Schema<'RefundPreview'> & { request: { version: number } };
 
 export function RefundForm({ fulfilment, report, onClose }: { fulfilment: Fulfilment; report: ReportOutcome; onClose: () => void }) {
   const [values, setValues] = useState<Values>({
-    kind: 'all', quantities: {}, notRestocked: {}, restockAll: fulfilment.shipments.length === 0, delivery: false, amount: '', reason: fulfilment.withdrawal?.open ? 'Withdrawal' : '',
+    kind: 'all', quantities: {}, notRestocked: {}, restockAll: fulfilment.shipments.every(({ voided }) => voided), delivery: false, amount: '', reason: fulfilment.withdrawals.some(({ open }) => open) ? 'Withdrawal' : '',
   });
   const [lastPreview, setPreview] = useState<Preview & { values: Values }>();
   // An edit invalidates the preview, also one that was made while the preview was loading.
@@ -102,6 +102,7 @@ export function RefundForm({ fulfilment, report, onClose }: { fulfilment: Fulfil
     </>}>
       <RadioGroup name="What to refund" showLegend options={KINDS} selected={values.kind} select={(kind) => change({ kind })} />
       <Selection fulfilment={fulfilment} values={values} errors={failure.errors} change={change} />
+      {values.kind !== 'amount' && fulfilment.shipments.some(({ voided }) => voided === 'lost') && <p className="soft">The lost copies have left the stock. Only their replacements are put back.</p>}
       <Field label="Reason" value={values.reason} error={failure.errors['/reason']} hint="Recorded with the refund." onChange={(reason) => change({ reason })} />
     </SubmissionForm>
   );

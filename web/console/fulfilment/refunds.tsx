@@ -1,4 +1,5 @@
 // An order's refunds, with the actions on failed, unknown and unmatched ones (docs/protocol.md B3, B4).
+import type { ReactNode } from 'react';
 import { money } from '../../shared/money';
 import { StatusIcon } from '../components';
 import { date } from '../format';
@@ -21,14 +22,14 @@ export interface ActionProps { fulfilment: Fulfilment; report: ReportOutcome }
 interface Action { name: string; path: string; fields?: object; question?: string; done: string }
 
 // Buttons for changes that need no input. They are hidden if the token cannot change orders.
-export function ActionButtons({ fulfilment: { version }, report, actions }: ActionProps & { actions: Action[] }) {
+export function ActionButtons({ fulfilment: { version }, report, actions, children }: ActionProps & { actions: Action[]; children?: ReactNode }) {
   const { submit, failure, busy } = useSubmission(report);
   const run = async ({ path, fields, question, done }: Action) => {
     if (busy || (question && !confirm(question))) return;
     if (await submit(`/admin/v1/${path}`, { version, ...fields })) report(done);
   };
   return useHasScope('orders') && <>
-    <div className="actions">{actions.map((action, i) => <button key={i} className="button second" aria-disabled={busy} onClick={() => run(action)}>{action.name}</button>)}</div>
+    <div className="actions">{children}{actions.map((action, i) => <button key={i} className="button second" aria-disabled={busy} onClick={() => run(action)}>{action.name}</button>)}</div>
     {failure.message && <p className="action-error" role="alert">{failure.message}</p>}
   </>;
 }

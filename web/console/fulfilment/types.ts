@@ -3,6 +3,7 @@ import type { Schema } from '../../shared/schema';
 
 export type Fulfilment = Schema<'Fulfilment'>;
 export type Line = Schema<'FulfilmentLine'>;
+export type Shipment = Schema<'FulfilmentShipment'>;
 export type Refund = Schema<'FulfilmentRefund'>;
 
 export const FULFILMENT_STATUSES: Record<Fulfilment['status'], string> = {

@@ -157,7 +157,7 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     // Each customer has a separate limit per order, so that others cannot use up the buyer's.
     const auto token = api::bearer_token(exchange->request().header("Authorization"));
     const api::Shopper shopper = shopper_of(token.value_or("")).value_or(api::Shopper());
-    const std::string id = order_id->value + shopper.customer_id + shopper.linked_order.value;
+    const std::string id = order_id->value + shopper.customer_id + shopper.linked_order.id.value;
     std::unique_lock lock(mutex_);
     const bool acquired = slots_.acquire_stream(client, id);
     lock.unlock();

@@ -53,7 +53,8 @@ constexpr postgres::Statement kTasks{R"(
 
 constexpr postgres::Statement kShortfalls{R"(
   SELECT book_id, on_hand, committed, coalesce(
-    (SELECT title FROM catalogue.book b WHERE b.book_id = s.book_id), book_id) AS title
+    (SELECT title FROM catalogue.book b WHERE b.book_id = s.book_id COLLATE "default"),
+    book_id) AS title
   FROM inventory.published_shortfalls s ORDER BY book_id LIMIT $1)"};
 
 }  // namespace

@@ -10,7 +10,7 @@
 #include "fulfilment/record.h"
 
 // Decides whether a change to a completed order is allowed, and what it contains (docs/protocol.md
-// B1 to B7). All functions are pure, and leave the ids and times of their results empty.
+// section B). All functions are pure, and leave the ids and times of their results empty.
 namespace bookstore::fulfilment {
 
 // Limits per order. Shipping or refunding all that is left is exempt, as is an unmatched refund.
@@ -28,7 +28,7 @@ inline constexpr std::string_view kCodeNotListed = "not_listed";
 
 // Why a request changed nothing.
 struct Rejection {
-  // A problem code of the API: no_such_order, no_such_refund, order_not_completed, stale_version,
+  // A problem code of the API: no_such_order, no_such_refund, no_such_shipment, order_not_completed, stale_version,
   // order_disputed, too_late_to_cancel, key_reused, action_refused or validation_failed.
   std::string_view problem;
   std::string detail;
@@ -78,6 +78,17 @@ struct RefundAction {
 std::optional<Rejection> check_version(const Record& record, int64_t version);
 
 Planned<Shipment> plan_shipment(const Record& record, const ShipmentRequest& request);
+
+// `shipment` is an element of record.shipments.
+std::optional<Rejection> check_void(const Record& record, const Shipment& shipment);
+
+// A member that is unset or equal to the order's changes nothing. The caller validates both.
+struct RecipientRequest {
+  std::optional<orders::ShippingAddress> destination;
+  std::optional<std::string> email;
+};
+// Allows another destination only while copies are left to ship, and if it has the same charges.
+std::optional<Rejection> check_recipient(const Record& record, const RecipientRequest& request, const shop::Settings& settings);
 
 // Returns true if it is too late for the buyer to cancel, and a copy has not been refunded.
 bool can_withdraw(const Record& record);

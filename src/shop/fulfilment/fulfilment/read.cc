@@ -10,7 +10,7 @@
 
 namespace bookstore::fulfilment {
 
-BOOST_DESCRIBE_STRUCT(Record, (), (order, language, anonymised))
+BOOST_DESCRIBE_STRUCT(Record, (), (order, language, email_version, anonymised))
 BOOST_DESCRIBE_STRUCT(Refund, (), (id, created_at_ms, reason, status_changed_at_ms, failure))
 BOOST_DESCRIBE_STRUCT(RefundPart, (), (book_id, unshipped, returned, restocked))
 BOOST_DESCRIBE_STRUCT(UnmatchedRefund, (), (provider_refund_id, amount_minor))
@@ -101,7 +101,7 @@ struct RecordRead {
 
 constexpr postgres::JoinedStatement kOrdersOfRecords{"SELECT ", orders::kOrderColumns, R"(,
     coalesce(language, '') AS language, anonymised_at IS NOT NULL AS anonymised, customer_name,
-    customer_email, billing_address, shipping_address
+    customer_email, email_version, billing_address, shipping_address
   FROM orders.orders WHERE order_id = ANY($1::text[]))"};
 
 // The first column of each statement is the order's id.
@@ -109,7 +109,7 @@ constexpr RecordRead kRecordReads[] = {
     {kOrdersOfRecords, read_order},
     {orders::kLinesOfOrders, read_line},
     {{"SELECT order_id, shipment_id AS id, carrier, tracking_number, tracking_url, book_ids, "
-      "quantities, created_at FROM orders.shipment "
+      "quantities, created_at, voided FROM orders.shipment "
       "WHERE order_id = ANY($1::text[]) ORDER BY created_at"},
      read_shipment},
     {{"SELECT order_id, refund_id AS id, reason, amount_minor, status, failure, attempt_ids, "

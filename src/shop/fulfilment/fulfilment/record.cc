@@ -29,6 +29,7 @@ LineBalance line_balance(const Record& record, const orders::Line& line, shop::P
                          shop::Part delivery) {
   LineBalance balance{.goods_left = goods, .delivery_left = delivery};
   for (const Shipment& shipment : record.shipments) {
+    if (shipment.voided) continue;
     for (const ShipmentLine& shipped : shipment.lines) {
       if (shipped.book_id == line.book_id) balance.shipped += shipped.quantity;
     }
@@ -79,7 +80,7 @@ Balance balance_of(const Record& record) {
     add_part(balance.delivery_refundable, left.delivery_left);
   }
   for (const Refund& refund : record.refunds) add_part(balance.refunded, refund.amount);
-  if (record.shipments.empty()) {
+  if (std::ranges::none_of(balance.lines, &LineBalance::shipped)) {
     balance.status = to_ship > 0 ? Status::kUnshipped : Status::kCanceled;
   } else {
     balance.status = to_ship > 0 ? Status::kPartlyShipped : Status::kShipped;

@@ -22,6 +22,10 @@ struct ShipmentLine {
   uint32_t quantity = 0;
 };
 
+// Why a shipment was voided (docs/protocol.md B10).
+inline constexpr std::string_view kNeverSent = "never_sent";
+inline constexpr std::string_view kParcelLost = "lost";
+
 struct Shipment {
   std::string id;
   base::WallMs created_at_ms = 0;
@@ -29,9 +33,10 @@ struct Shipment {
   std::string tracking_number;  // May be empty.
   std::string tracking_url;     // May be empty.
   std::vector<ShipmentLine> lines;
+  std::optional<std::string> voided = {};  // kNeverSent or kParcelLost.
 };
 // Both the columns that are read and the members of the admin API's JSON.
-BOOST_DESCRIBE_STRUCT(Shipment, (), (id, created_at_ms, carrier, tracking_number, tracking_url))
+BOOST_DESCRIBE_STRUCT(Shipment, (), (id, created_at_ms, carrier, tracking_number, tracking_url, voided))
 
 // The status of a refund's newest attempt, or kPaidOutside (docs/protocol.md B2, B3).
 enum class RefundStatus : uint8_t {
@@ -113,7 +118,8 @@ struct Record {
   orders::ShippingAddress destination;  // The customer and billing address unless it is a gift.
   bool anonymised = false;
   std::string language;  // ISO 639. Empty if unknown.
-  std::vector<Shipment> shipments;
+  int64_t email_version = 0;  // The number of corrections of customer.email.
+  std::vector<Shipment> shipments;  // Includes the voided ones.
   std::vector<Refund> refunds;
   std::vector<UnmatchedRefund> unmatched_refunds;
   std::vector<Dispute> disputes;

@@ -142,6 +142,16 @@ constexpr Statement kInsertShipment{
     "INSERT INTO orders.shipment (shipment_id, order_id, carrier, tracking_number, tracking_url, "
     "book_ids, quantities, request_key, request_hash) "
     "VALUES ($1, $2, $3, $4, $5, $6, $7, sha256($8), sha256($9))"};
+constexpr Statement kUpdateTracking{
+    "UPDATE orders.shipment SET carrier = $2, tracking_number = $3, tracking_url = $4 "
+    "WHERE shipment_id = $1"};
+constexpr Statement kVoidShipment{"UPDATE orders.shipment SET voided = $2 WHERE shipment_id = $1"};
+constexpr Statement kUpdateDestination{
+    "UPDATE orders.orders SET shipping_address = ARRAY[$2, $3, $4, $5, $6, $7, $8] "
+    "WHERE order_id = $1"};
+constexpr Statement kUpdateEmail{
+    "UPDATE orders.orders SET customer_email = $2, email_version = email_version + 1 "
+    "WHERE order_id = $1"};
 constexpr Statement kInsertRefund{
     "INSERT INTO orders.refund (refund_id, order_id, reason, amount_minor, status, attempt_ids, "
     "assigned_refund_ids, request_key, request_hash) "
@@ -255,6 +265,19 @@ std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
   return std::nullopt;
 }
 
+// Like run_command(), for a shipment that can still be corrected.
+absl::StatusOr<Outcome> correct_shipment(postgres::Pool& pool, const Command& command, const std::string& shipment_id, base::Deadline deadline,
+    const std::function<std::optional<Rejection>(Change&, Shipment&)>& decide) {
+  return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
+    const auto found = std::ranges::find(change.order.shipments, shipment_id, &Shipment::id);
+    if (found == change.order.shipments.end()) return Rejection{"no_such_shipment", ""};
+    if (found->voided) return Rejection{"action_refused", "The shipment has been voided."};
+    if (change.order.anonymised) return Rejection{"action_refused", "The order's address has been erased."};
+    change.id = shipment_id;
+    return decide(change, *found);
+  });
+}
+
 }  // namespace
 
 absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const RequestKey& key,
@@ -273,6 +296,47 @@ absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const R
     const std::vector<int64_t> removed = quantities_of(shipment, -1);
     change.writes.add(kAdjustStock, {"shipment", change.id, book_ids, removed, removed});
     change.record("shipment.created", {{"shipment_id", change.id}});
+    return std::nullopt;
+  });
+}
+
+absl::StatusOr<Outcome> correct_tracking(postgres::Pool& pool, const Target& target, const std::string& shipment_id, const ShipmentRequest& request, base::Deadline deadline) {
+  const Command command{DurableWrite::kTracking, target.order_id, target.version};
+  return correct_shipment(pool, command, shipment_id, deadline, [&](Change& change, Shipment& old) {
+    if (old.carrier != request.carrier || old.tracking_number != request.tracking_number || old.tracking_url != request.tracking_url) {
+      change.writes.add(kUpdateTracking, {shipment_id, request.carrier, request.tracking_number, request.tracking_url});
+      change.record("shipment.updated", {{"shipment_id", shipment_id}});
+    }
+    return std::nullopt;
+  });
+}
+
+absl::StatusOr<Outcome> void_shipment(postgres::Pool& pool, const Target& target, const std::string& shipment_id, std::string_view reason, base::Deadline deadline) {
+  const auto decide = [&](Change& change, Shipment& shipment) -> std::optional<Rejection> {
+    if (auto rejection = check_void(change.order, shipment)) return rejection;
+    shipment.voided = reason;
+    change.writes.add(kVoidShipment, {shipment_id, reason});
+    const std::vector<int64_t> on_hand = quantities_of(shipment, reason == kNeverSent ? 1 : 0);
+    change.writes.add(kAdjustStock, {reason, shipment_id, book_ids_of(shipment), on_hand, quantities_of(shipment)});
+    change.record("shipment.voided", {{"shipment_id", shipment_id}, {"reason", reason}});
+    return std::nullopt;
+  };
+  return correct_shipment(pool, {DurableWrite::kShipmentVoid, target.order_id, target.version}, shipment_id, deadline, decide);
+}
+
+absl::StatusOr<Outcome> correct_recipient(postgres::Pool& pool, const Target& target, const RecipientRequest& request, const shop::Settings& settings, base::Deadline deadline) {
+  const Command command{DurableWrite::kRecipient, target.order_id, target.version};
+  return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
+    if (auto rejection = check_recipient(change.order, request, settings)) return rejection;
+    if (request.destination && request.destination != change.order.destination) {
+      const auto& [name, to] = *request.destination;
+      change.writes.add(kUpdateDestination, {target.order_id.value, to.line1, to.line2, to.city, to.region, to.postal_code, to.country, name});
+      change.record("order.recipient_changed");
+    }
+    if (request.email && request.email != change.order.customer.email) {
+      change.writes.add(kUpdateEmail, {target.order_id.value, *request.email});
+      change.record("order.email_changed");
+    }
     return std::nullopt;
   });
 }
@@ -305,7 +369,7 @@ absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const ids::OrderId
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
     const Balance balance = balance_of(change.order);
     if (balance.status == Status::kCanceled) return std::nullopt;
-    if (balance.status != Status::kUnshipped)
+    if (!change.order.shipments.empty())
       return Rejection{"too_late_to_cancel", "The order has been shipped."};
     if (balance.disputed) return Rejection{"order_disputed", "Contact the shop."};
     const RefundRequest all{std::string(kReasonCanceledByBuyer), /*all=*/true, /*restock=*/true};

@@ -8,6 +8,7 @@
 #include "fulfilment/store.h"
 #include "fulfilment_routes/routes.h"
 #include "ordering_routes/order_request.h"
+#include "validation/address.h"
 
 namespace bookstore::fulfilment_routes {
 namespace {
@@ -48,7 +49,7 @@ std::string read_provider_refund_id(checkout::FieldReader& reader) {
   return reader.code("provider_refund_id", 255);
 }
 
-fulfilment::ShipmentRequest read_shipment_request(checkout::FieldReader& reader) {
+fulfilment::ShipmentRequest read_tracking(checkout::FieldReader& reader) {
   // Tracking data are read as codes, because a parcel number can look like a card number.
   fulfilment::ShipmentRequest request{
       .carrier = reader.text("carrier", 100),
@@ -56,9 +57,35 @@ fulfilment::ShipmentRequest read_shipment_request(checkout::FieldReader& reader)
       .tracking_url = reader.optional_code("tracking_url", 500)};
   if (!request.tracking_url.empty() && !is_tracking_url(request.tracking_url))
     reader.reject("tracking_url", "invalid", "Must be an http or https URL without spaces.");
+  return request;
+}
+
+fulfilment::ShipmentRequest read_shipment_request(checkout::FieldReader& reader) {
+  fulfilment::ShipmentRequest request = read_tracking(reader);
   read_fulfilment_lines(reader, [&](auto&, const std::string& book_id, uint32_t quantity) {
     request.lines.push_back({book_id, quantity});
   });
+  return request;
+}
+
+orders::ShippingAddress read_destination(checkout::FieldReader& reader) {
+  orders::ShippingAddress destination{reader.text("name", 200), checkout::read_address(reader)};
+  reader.reject_unknown_fields();
+  const orders::Address& to = destination.address;
+  if (to.line1.empty() || to.country.empty()) return destination;  // Already rejected.
+  for (const auto& error : validation::check_address({to.line1, to.line2, to.city, to.region, to.postal_code, to.country}))
+    reader.reject(error.pointer.substr(1), std::string(error.code), std::string(error.detail));
+  return destination;
+}
+
+fulfilment::RecipientRequest read_recipient_request(checkout::FieldReader& reader) {
+  fulfilment::RecipientRequest request;
+  if (auto address = reader.optional_object("shipping_address")) request.destination = read_destination(*address);
+  if (reader.find("email") != nullptr) {
+    request.email = checkout::read_email(reader);
+    if (!validation::plausible_email(*request.email)) reader.reject("email", "invalid", "Must be an address such as name@example.com.");
+  }
+  reader.reject_empty_fields();
   return request;
 }
 
@@ -91,6 +118,17 @@ fulfilment::RefundRequest read_refund_request(checkout::FieldReader& reader, boo
 
 int64_t read_order_version(checkout::FieldReader& reader) {
   return reader.integer("version", 1, shop::kAmountMaxMinor);
+}
+
+// Reads the order's id from the path and its version from the body. `read` reads the other fields.
+absl::StatusOr<fulfilment::Target> read_target(api::Call& call, const ordering_routes::ReadFields& read) {
+  fulfilment::Target target;
+  BOOKSTORE_ASSIGN_OR_RETURN(target.order_id, order_id_of(call));
+  BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
+    target.version = read_order_version(reader);
+    read(reader);
+  }));
+  return target;
 }
 
 // Returns the canonical form of the request's body. Must be called before the body is taken.
@@ -183,17 +221,83 @@ constexpr api::Route kCreateShipment{
 };
 
 api::Result post_shipment(api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
   const std::string body = canonical_body_of(call.request());
-  fulfilment::Target target{order_id};
   fulfilment::ShipmentRequest request;
-  BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
-    target.version = read_order_version(reader);
-    request = read_shipment_request(reader);
-  }));
+  const auto read = [&](auto& reader) { request = read_shipment_request(reader); };
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string key, require_idempotency_key(call));
   return outcome_response(
       call, fulfilment::ship(call.pool(), target, {key, body}, request, call.deadline()), 201);
+}
+
+constexpr api::Route kCorrectTracking{
+    .method = "POST",
+    .path = "/admin/v1/orders/{id}/shipments/{shipment}/tracking",
+    .id = "correctTracking",
+    .summary = "Correct a shipment's tracking data",
+    .description = "Replaces the carrier, the tracking number and the link. If that changes anything, the buyer gets the shipment's e-mail again.",
+    .scope = operators::kOrders,
+    .audit = "shipment.correct",
+    .parameters = {{"id", "OrderId"}, {"shipment", "string"}},
+    .body = {"TrackingRequest"},
+    .responses = {{200, "The action succeeded.", "FulfilmentResult"}, kWrongState},
+    .problems = {"no_such_order", "no_such_shipment", "order_not_completed", "stale_version", "action_refused"},
+};
+
+api::Result post_tracking(api::Call& call) {
+  fulfilment::ShipmentRequest request;
+  const auto read = [&](checkout::FieldReader& reader) { request = read_tracking(reader); };
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
+  const auto outcome = fulfilment::correct_tracking(call.pool(), target, call.path("shipment"), request, call.deadline());
+  return outcome_response(call, outcome, 200);
+}
+
+constexpr api::Route kVoidShipment{
+    .method = "POST",
+    .path = "/admin/v1/orders/{id}/shipments/{shipment}/void",
+    .id = "voidShipment",
+    .summary = "Void a shipment",
+    .description = "Returns the shipment's books to the packing list. Those of a lost parcel are taken from the stock again. The buyer still cannot cancel the order.",
+    .scope = operators::kOrders,
+    .audit = "shipment.void",
+    .parameters = kCorrectTracking.parameters,
+    .body = {"ShipmentVoidRequest"},
+    .responses = kCorrectTracking.responses,
+    .problems = kCorrectTracking.problems,
+};
+
+api::Result post_shipment_void(api::Call& call) {
+  std::string reason;
+  const auto read = [&](checkout::FieldReader& reader) {
+    reason = reader.code("reason", 40);
+    if (!reason.empty() && reason != fulfilment::kNeverSent && reason != fulfilment::kParcelLost)
+      reader.reject("reason", "unknown", "Must be never_sent or lost.");
+  };
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
+  const auto outcome = fulfilment::void_shipment(call.pool(), target, call.path("shipment"), reason, call.deadline());
+  return outcome_response(call, outcome, 200);
+}
+
+constexpr api::Route kCorrectRecipient{
+    .method = "POST",
+    .path = "/admin/v1/orders/{id}/recipient",
+    .id = "correctRecipient",
+    .summary = "Correct the recipient or the e-mail address",
+    .description = "A new destination must have the same tax and delivery price, and copies must be left to ship. A new e-mail address receives the confirmation, and the old one loses access to the order.",
+    .scope = operators::kOrders,
+    .audit = "order.correct",
+    .parameters = {{"id", "OrderId"}},
+    .body = {"RecipientRequest"},
+    .responses = kCorrectTracking.responses,
+    .problems = {"no_such_order", "order_not_completed", "stale_version", "action_refused"},
+};
+
+api::Result post_recipient(const CurrentShop& current_shop, api::Call& call) {
+  fulfilment::RecipientRequest request;
+  const auto read = [&](auto& reader) { request = read_recipient_request(reader); };
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
+  const auto outcome = fulfilment::correct_recipient(call.pool(), target, request, *current_shop().settings, call.deadline());
+  return outcome_response(call, outcome, 200);
 }
 
 api::Result preview_refund(api::Call& call, const fulfilment::Target& target,
@@ -240,16 +344,14 @@ constexpr api::Route kCreateRefund{
 };
 
 api::Result post_refund(api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
   const std::string body = canonical_body_of(call.request());
-  fulfilment::Target target{order_id};
   fulfilment::RefundRequest request;
   bool preview = false;
-  BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
-    target.version = read_order_version(reader);
+  const auto read = [&](checkout::FieldReader& reader) {
     preview = reader.optional_flag("preview").value_or(false);
     request = read_refund_request(reader, preview);
-  }));
+  };
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
   if (preview) return preview_refund(call, target, request);
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string key, require_idempotency_key(call));
   return outcome_response(
@@ -271,10 +373,7 @@ constexpr api::Route kCloseWithdrawal{
 };
 
 api::Result post_withdrawal_closure(api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
-  fulfilment::Target target{order_id};
-  BOOKSTORE_RETURN_IF_ERROR(
-      read_body_fields(call, [&](auto& reader) { target.version = read_order_version(reader); }));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, [](auto&) {}));
   return outcome_response(call, fulfilment::close_withdrawal(call.pool(), target, call.deadline()),
                           200);
 }
@@ -375,10 +474,13 @@ absl::StatusOr<fulfilment::Record> read_completed_record(const api::Call& call,
   return ordering_routes::or_no_such_order(std::move(record));
 }
 
-void add_fulfilment_routes(api::Routes& routes, const RefundServices& services) {
+void add_fulfilment_routes(api::Routes& routes, const RefundServices& services, const CurrentShop& current_shop) {
   using Kind = fulfilment::RefundAction::Kind;
   routes.add(kGetFulfilment, show_fulfilment);
   routes.add(kCreateShipment, post_shipment);
+  routes.add(kCorrectTracking, post_tracking);
+  routes.add(kVoidShipment, post_shipment_void);
+  routes.add(kCorrectRecipient, post_recipient, current_shop);
   routes.add(kCreateRefund, post_refund);
   routes.add(kCloseWithdrawal, post_withdrawal_closure);
   routes.add(kRetryRefund, post_refund_action, services, Kind::kRetry);

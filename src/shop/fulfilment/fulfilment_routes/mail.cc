@@ -54,11 +54,11 @@ absl::StatusOr<outbox::Mail> Mailer::compose(postgres::Pool& pool, const outbox:
   if (record.anonymised) return absl::NotFoundError("the order was erased");
   documents::Shop sender = shop();
   if (sender.url.empty()) sender.url = options.local_url;
-  std::string detail = message.reference;
+  std::string detail = message.reference.substr(0, message.reference.find('/'));
   if (kind == documents::MailKind::kOrderLink) {
     detail = sender.url + "/orders#link=" +
              (link == OrderLink::kValid
-                  ? customer_tokens.issue_link(message.order_id, pool.clock().wall_ms())
+                  ? customer_tokens.issue_link({message.order_id, record.email_version}, pool.clock().wall_ms())
                   : "REDACTED");
   }
   auto mail = documents::render_mail(sender, *kind, record, detail);

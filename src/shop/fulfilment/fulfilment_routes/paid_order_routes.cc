@@ -43,7 +43,8 @@ json::Object buyer_refund_json(const fulfilment::Refund& refund, const std::stri
 http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
   const fulfilment::Balance balance = fulfilment::balance_of(record);
   json::Array shipments, refunds;
-  for (const auto& shipment : record.shipments) shipments.push_back(buyer_shipment_json(shipment));
+  for (const auto& shipment : record.shipments)
+ if (!shipment.voided) shipments.push_back(buyer_shipment_json(shipment));
   for (const auto& refund : record.refunds) {
     if (refund.amount.gross_minor > 0)
       refunds.push_back(buyer_refund_json(refund, record.order.total.currency));

@@ -19,7 +19,8 @@ constexpr std::string_view kChangeIdPrefix = "chg_";
 constexpr size_t kChangeIdDigits = 32;
 
 // The CASE is rule B9 of docs/protocol.md. The unique key of orders.message allows one e-mail per
-// refund, even if the refund succeeds, fails and succeeds again.
+// refund, even if the refund succeeds, fails and succeeds again. A correction repeats an e-mail, so
+// its reference ends in the order's version.
 constexpr postgres::Statement kDispatchChanges{R"(
   WITH next AS (
     SELECT sequence, row_number() OVER (ORDER BY sequence) AS number FROM (
@@ -32,13 +33,15 @@ constexpr postgres::Statement kDispatchChanges{R"(
     RETURNING c.*, orders.change_json(c) AS body),
   messages AS (
     SELECT position, 0 AS destination_id, order_id,
-      CASE WHEN type = 'order.completed' THEN 'confirmation'
+      CASE WHEN type IN ('order.completed', 'order.email_changed') THEN 'confirmation'
            WHEN data @> '{"card_was_held": true}' THEN 'not_completed'
            WHEN type = 'order.canceled_after_payment' THEN 'cancellation'
-           WHEN type = 'shipment.created' THEN 'shipment'
+           WHEN type IN ('shipment.created', 'shipment.updated') THEN 'shipment'
            WHEN type = 'refund.succeeded' THEN 'refund'
            WHEN type = 'withdrawal.declared' THEN 'withdrawal' END AS kind,
-      coalesce(data ->> 'shipment_id', data ->> 'refund_id', data ->> 'withdrawal', '') AS reference,
+      coalesce(data ->> 'shipment_id', data ->> 'refund_id', data ->> 'withdrawal', '') ||
+        CASE WHEN type IN ('order.email_changed', 'shipment.updated') THEN '/' || version ELSE '' END
+        AS reference,
       '' AS body, $2 AS status
     FROM placed
     UNION ALL

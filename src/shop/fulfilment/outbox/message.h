@@ -28,7 +28,7 @@ inline constexpr auto kMessageStatuses =
 
 inline constexpr auto kChangeTypes = std::to_array<std::string_view>(
     {"order.completed", "order.failed", "order.canceled", "order.rejected", "order.in_review",
-     "order.needs_attention", "order.canceled_after_payment", "shipment.created", "refund.created",
+     "order.needs_attention", "order.canceled_after_payment", "order.recipient_changed", "order.email_changed", "shipment.created", "shipment.updated", "shipment.voided", "refund.created",
      "refund.succeeded", "refund.failed", "refund.unknown", "refund.paid_outside",
      "withdrawal.declared", "withdrawal.closed", "dispute.opened", "dispute.closed"});
 

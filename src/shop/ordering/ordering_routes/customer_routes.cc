@@ -92,7 +92,7 @@ api::DeferredResult follow_order(SubscriptionRegistry& subscriptions, Subscribe 
     (subscriptions.*subscribe)(resumed.shared_from_this(), order_id, viewer);
     return api::Deferred();
   };
-  if (shopper.linked_order.value.empty()) return start(call);  // Does not block.
+  if (shopper.linked_order.id.value.empty()) return start(call);  // Does not block.
   return call.dispatch(start);
 }
 
@@ -134,7 +134,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
 
 absl::StatusOr<json::Object> read_order_history(const api::Shopper& shopper,
                                                 orders::CustomerQuery query, api::Call& call) {
-  if (!shopper.linked_order.value.empty()) {
+  if (!shopper.linked_order.id.value.empty()) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto access,
                                require_link_access(call, shopper, /*requested=*/{}));
     query.email = access.email;

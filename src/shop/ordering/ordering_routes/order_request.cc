@@ -47,14 +47,14 @@ absl::StatusOr<orders::LinkAccess> require_link_access(const api::Call& call,
                                                        const ids::OrderId& requested) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       auto access,
-      orders::find_link_access(call.pool(), shopper.linked_order, requested, call.deadline()));
-  if (!access) return api::problem("customer_token_invalid");
+      orders::find_link_access(call.pool(), shopper.linked_order.id, requested, call.deadline()));
+  if (!access || access->email_version != shopper.linked_order.email_version) return api::problem("customer_token_invalid");
   return *std::move(access);
 }
 
 absl::StatusOr<Viewer> viewer_of_order(const api::Call& call, const api::Shopper& shopper,
                                        const ids::OrderId& order_id) {
-  if (shopper.linked_order.value.empty()) return Viewer{shopper.customer_id};
+  if (shopper.linked_order.id.value.empty()) return Viewer{shopper.customer_id};
   BOOKSTORE_ASSIGN_OR_RETURN(const auto access, require_link_access(call, shopper, order_id));
   return Viewer{access.customer_id, /*by_link=*/true};
 }

@@ -11,7 +11,7 @@ namespace bookstore::orders {
 
 BOOST_DESCRIBE_STRUCT(CustomerOrder, (),
                       (id, state, reason, created_at_ms, updated_at_ms, total, terms, fulfilment))
-BOOST_DESCRIBE_STRUCT(LinkAccess, (), (email, customer_id))
+BOOST_DESCRIBE_STRUCT(LinkAccess, (), (email, customer_id, email_version))
 BOOST_DESCRIBE_STRUCT(LinkRecipient, (), (newest_order, recent_links))
 
 namespace {
@@ -30,7 +30,7 @@ constexpr postgres::JoinedStatement kOfEmail{"SELECT ", kOrderColumns, R"(,
   ORDER BY order_id DESC LIMIT $3)"};
 
 constexpr postgres::Statement kLinkAccess{R"(
-  SELECT customer_email AS email, coalesce((
+  SELECT customer_email AS email, email_version, coalesce((
     SELECT o.customer_id FROM orders.orders o WHERE o.order_id = $2 AND o.response_status = 202
       AND lower(o.customer_email) = lower(linked.customer_email)), '') AS customer_id
   FROM orders.orders linked WHERE order_id = $1 AND anonymised_at IS NULL)"};

@@ -45,6 +45,7 @@ absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& 
 struct LinkAccess {
   std::string email;
   std::string customer_id;  // Of the requested order. Empty if the link does not cover that order.
+  int64_t email_version = 0;  // Of the linked order. The token must have the same.
 };
 
 // `linked` is the order that the link's token names; `requested` may be empty. Returns nullopt if

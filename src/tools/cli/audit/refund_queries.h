@@ -19,7 +19,8 @@ WITH taken AS (
   GROUP BY 1, 2),
 sent AS (
   SELECT order_id, book_id, sum(quantity) AS shipped
-  FROM pg_temp.shipment, unnest(book_ids, quantities) AS line (book_id, quantity) GROUP BY 1, 2),
+  FROM pg_temp.shipment, unnest(book_ids, quantities) AS line (book_id, quantity)
+  WHERE voided IS NULL GROUP BY 1, 2),
 lines AS (
   SELECT order_id, book_id, coalesce(quantity, 0) AS ordered, coalesce(shipped, 0) AS shipped,
          coalesce(unshipped, 0) AS unshipped, coalesce(returned, 0) AS returned,

@@ -76,5 +76,7 @@ class FieldReader {
 
 // Reads the required field `email` in the form in which a checkout stores it.
 std::string read_email(FieldReader& customer);
+// Reads the fields of an address likewise, without checking them by the country's rules.
+orders::Address read_address(FieldReader& address, bool requires_line1 = true);
 
 }  // namespace bookstore::checkout

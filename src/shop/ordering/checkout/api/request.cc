@@ -69,28 +69,6 @@ orders::Customer read_customer(FieldReader& body) {
   return read;
 }
 
-// The verification service checks which of the optional fields a country requires.
-orders::Address read_address(FieldReader& address, bool requires_line1 = true) {
-  orders::Address read;
-  read.line1 =
-      requires_line1 ? address.text("line1", kTextMax) : address.optional_text("line1", kTextMax);
-  read.line2 = address.optional_text("line2", kTextMax);
-  read.region = address.optional_text("region", kTextMax);
-  read.city = address.optional_text("city", kTextMax);
-  read.postal_code = address.optional_code("postal_code", kPostalCodeMax);
-  absl::AsciiStrToUpper(&read.postal_code);
-  if (contains_card_number(read.postal_code)) {
-    address.reject_card_number("postal_code");
-    json::wipe(read.postal_code);
-  }
-  read.country =
-      read_letters(address, "country", 2, "Must be a two-letter ISO 3166-1 code, such as DE.");
-  // Accept common non-ISO codes.
-  if (read.country == "UK") read.country = "GB";
-  if (read.country == "EL") read.country = "GR";
-  return read;
-}
-
 orders::Address read_billing_address(FieldReader& body) {
   auto address = body.object("billing_address");
   if (!address) return {};
@@ -241,6 +219,28 @@ std::string canonical_body(const CheckoutRequest& request) {
 }
 
 }  // namespace
+
+// The verification service checks which of the optional fields a country requires.
+orders::Address read_address(FieldReader& address, bool requires_line1) {
+  orders::Address read;
+  read.line1 =
+      requires_line1 ? address.text("line1", kTextMax) : address.optional_text("line1", kTextMax);
+  read.line2 = address.optional_text("line2", kTextMax);
+  read.region = address.optional_text("region", kTextMax);
+  read.city = address.optional_text("city", kTextMax);
+  read.postal_code = address.optional_code("postal_code", kPostalCodeMax);
+  absl::AsciiStrToUpper(&read.postal_code);
+  if (contains_card_number(read.postal_code)) {
+    address.reject_card_number("postal_code");
+    json::wipe(read.postal_code);
+  }
+  read.country =
+      read_letters(address, "country", 2, "Must be a two-letter ISO 3166-1 code, such as DE.");
+  // Accept common non-ISO codes.
+  if (read.country == "UK") read.country = "GB";
+  if (read.country == "EL") read.country = "GR";
+  return read;
+}
 
 // Reads the e-mail address in lower case. Phones capitalise words automatically, and providers
 // treat mailbox names as case-insensitive.

@@ -110,6 +110,9 @@ std::optional<int32_t> tax_rate_for(const Settings& settings, const Zone& zone,
                                     const Destination& destination, std::string_view binding,
                                     base::WallMs now_ms);
 
+// Returns true if every cart has the same delivery price, tax and tax country at both destinations.
+bool have_same_charges(const Settings& settings, const Destination& first, const Destination& second, base::WallMs now_ms);
+
 // The settings that a process currently uses. A request calls current() once, so that a reload
 // cannot change its prices halfway. Thread-safe.
 class ActiveSettings {

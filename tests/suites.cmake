@@ -92,7 +92,9 @@ suite_test(NAME stripe_system SUITE stripe BUILDS apps bookstore_bench stripe_te
   PACKAGES python3-pytest python3-venv python3-yaml chromium openssl
   COMMAND ${pytest} tests/system/stripe)
 suite_test(NAME fulfilment_system SUITE fulfilment BUILDS apps SERIAL PACKAGES python3-pytest python3-venv openssl
-  COMMAND ${pytest} tests/system/fulfilment)
+  COMMAND ${pytest} tests/system/fulfilment --ignore tests/system/fulfilment/test_shelf.py)
+suite_test(NAME shelf SUITE fulfilment BUILDS apps SERIAL PACKAGES python3-pytest
+  COMMAND ${pytest} tests/system/fulfilment/test_shelf.py SLICE --slice)
 suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv
   COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL

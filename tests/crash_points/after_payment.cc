@@ -24,6 +24,8 @@ constexpr postgres::Statement kDeleteEndpoints{
     "DELETE FROM orders.destination WHERE destination_id > 0"};
 constexpr postgres::Statement kVersion{
     "SELECT revision::text AS value FROM orders.orders WHERE order_id = $1"};
+constexpr postgres::Statement kShipmentId{
+    "SELECT min(shipment_id) AS value FROM orders.shipment WHERE order_id = $1"};
 constexpr postgres::Statement kRefundId{
     "SELECT min(refund_id) AS value FROM orders.refund WHERE order_id = $1"};
 constexpr postgres::Statement kSettledRefundStatuses{
@@ -57,11 +59,12 @@ ExpectedEffects expected_effects(const ScenarioSpec& spec) {
   const std::string total = std::to_string(spec.total_minor());
   switch (spec.after_payment) {
     case AfterPaymentSteps::kShipAndReturn:
-      return {total, "1", "confirmation refund shipment withdrawal",
-              "order.completed shipment.created withdrawal.declared refund.created "
+      return {total, "1", "confirmation confirmation refund shipment shipment shipment withdrawal",
+              "order.completed shipment.created shipment.updated shipment.voided "
+              "order.email_changed shipment.created withdrawal.declared refund.created "
               "withdrawal.closed refund.succeeded"};
     case AfterPaymentSteps::kCancelAndRetryRefund:
-      return {total, "1", "confirmation refund",
+      return {total, "1", "cancellation confirmation refund",
               "order.completed refund.created order.canceled_after_payment refund.succeeded "
               "refund.failed refund.succeeded"};
     case AfterPaymentSteps::kNone:
@@ -123,8 +126,9 @@ void AfterPayment::post(const std::string& path, json::Object body) {
     status = admin_.post(path, json::write(body), key);
     return status != 0 && status != 503;
   });
-  // A retry whose response was lost is not replayed; its version is stale instead.
-  const bool was_applied_before = status == 409 && path.ends_with("/retry");
+  // Only shipments and refunds are replayed. Any other repeat has a stale version.
+  const bool was_applied_before =
+      status == 409 && !path.ends_with("/shipments") && !path.ends_with("/refunds");
   EXPECT_TRUE(status / 100 == 2 || was_applied_before) << path << ": " << status;
 }
 
@@ -133,6 +137,11 @@ void AfterPayment::run(const ScenarioSpec& spec, CheckoutClient& buyer,
   order_id_ = order_id;
   const std::string order_path = "/orders/" + order_id;
   if (spec.after_payment == AfterPaymentSteps::kShipAndReturn) {
+    post(order_path + "/shipments", {{"carrier", "Post"}});
+    const std::string shipment_path = order_path + "/shipments/" + query(kShipmentId);
+    post(shipment_path + "/tracking", {{"carrier", "DHL"}});
+    post(shipment_path + "/void", {{"reason", "never_sent"}});
+    post(order_path + "/recipient", {{"email", "corrected@example.org"}});
     post(order_path + "/shipments", {{"carrier", "Post"}});
     wait_until("the withdrawal", [&] { return !buyer.post(order_id, "withdrawal", "{}").empty(); });
     post(order_path + "/refunds", {{"reason", "returned"}, {"all", true}, {"restock", true}});

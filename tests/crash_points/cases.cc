@@ -103,19 +103,14 @@ std::vector<WriteCoverage> execution_coverage() {
 std::vector<WriteCoverage> after_payment_coverage() {
   const std::vector<Scenario> refunded = {kReturned, kRefundRetried};
   return {
-      {DurableWrite::kShipment, {kReturned}},
-      {DurableWrite::kWithdrawal, {kReturned}},
-      {DurableWrite::kRefund, refunded},
-      {DurableWrite::kRefundLease, refunded},
-      {DurableWrite::kRefundAttempt, refunded},
-      {DurableWrite::kProviderRefund, refunded},
-      {DurableWrite::kRefundOutcome, refunded},
-      {DurableWrite::kRefundStatus, refunded},
-      {DurableWrite::kRefundAction, {kRefundRetried}},
-      {DurableWrite::kResolution, {kResolved}},
-      {DurableWrite::kDispatch, {kReturned}},
-      {DurableWrite::kMessageLease, {kReturned}},
-      {DurableWrite::kMessageSend, {kReturned}},
+      {DurableWrite::kShipment, {kReturned}},      {DurableWrite::kTracking, {kReturned}},
+      {DurableWrite::kShipmentVoid, {kReturned}},  {DurableWrite::kRecipient, {kReturned}},
+      {DurableWrite::kWithdrawal, {kReturned}},    {DurableWrite::kRefund, refunded},
+      {DurableWrite::kRefundLease, refunded},      {DurableWrite::kRefundAttempt, refunded},
+      {DurableWrite::kProviderRefund, refunded},   {DurableWrite::kRefundOutcome, refunded},
+      {DurableWrite::kRefundStatus, refunded},     {DurableWrite::kRefundAction, {kRefundRetried}},
+      {DurableWrite::kResolution, {kResolved}},    {DurableWrite::kDispatch, {kReturned}},
+      {DurableWrite::kMessageLease, {kReturned}},  {DurableWrite::kMessageSend, {kReturned}},
       {DurableWrite::kMessageResult, {kReturned}},
   };
 }

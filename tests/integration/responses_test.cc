@@ -70,7 +70,8 @@ class Responses : public RunningPlatform {
     const http::Response voucher = admin(
         "POST", "/vouchers",
         R"({"amount":{"currency":"EUR","minor":100},"minimum":{"currency":"EUR","minor":900},)"
-        R"("expires_at":"2099-01-01T00:00:00Z","uses_max":5,"excluded_books":[{"id":")" +
+        R"("expires_at":"2099-01-01T00:00:00Z","uses_max":5,"used_only":true,)"
+        R"("excluded_books":[{"id":")" +
             std::string(kPlenty.id) + R"("}]})");
     // A worker creates the messages after the order has changed.
     EXPECT_TRUE(eventually([&] {

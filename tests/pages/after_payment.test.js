@@ -60,10 +60,10 @@ test('a cancellation after a shipment is too late, and the page then offers trac
   await button(page, 'Withdraw from contract here').click();
   await page.getByLabel('Message to us').fill('I already own it.');
   await checkWidths(page, 'withdrawal');
-  assert.equal((await adminApi(page, 'GET', `orders/${id}/fulfilment`)).withdrawal, undefined);
+  assert.equal((await adminApi(page, 'GET', `orders/${id}/fulfilment`)).withdrawals.length, 0);
   await button(page, 'Confirm withdrawal').click();
   await page.getByText('We received your withdrawal on').waitFor();
-  assert.equal((await adminApi(page, 'GET', `orders/${id}/fulfilment`)).withdrawal.note, 'I already own it.');
+  assert.equal((await adminApi(page, 'GET', `orders/${id}/fulfilment`)).withdrawals[0].note, 'I already own it.');
 });
 
 test('the receipt of a partly shipped order opens in a new tab, in the language of the page', async (t) => {

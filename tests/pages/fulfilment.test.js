@@ -116,14 +116,14 @@ test('a withdrawal is refunded by line with the previewed amount, and the rest i
   await checkLayout(page, 'refund');
   await button(page, 'Refund €10.00').click();
   await refunds(page).getByText('Refunded').waitFor();
-  await page.getByText('The withdrawal is closed.').waitFor();
+  await button(page, 'Close the withdrawal').waitFor();
   assert.equal(await stock(), stockBefore + 1);
 
   await button(page, 'Refund').click();
   await field(page, 'Reason').fill('Goodwill');
   await button(page, 'Review refund').click();
   await button(page, `Refund €${((order.totals.grand.minor - 1000) / 100).toFixed(2)}`).click();
-  await outcome(page, 'is recorded');
+  await page.getByText('The withdrawal is closed.').waitFor();
   assert.deepEqual([(await fulfilmentOf(page, order)).refundable.minor, await stock()], [0, stockBefore + 1]);
   assert.equal(await button(page, 'Refund').count(), 0);
 });
@@ -201,12 +201,47 @@ test('a refund made at the provider is booked, and a dispute blocks shipping', a
   await sandbox(page, order, 'open_dispute');
   await openTask(page, order, 'dispute', 'Respond to a dispute');
   await page.getByText('Shipments and refunds are blocked').waitFor();
-  assert.equal(await page.locator('.fulfilment').getByRole('button').count(), 0);
+  assert.deepEqual(await page.locator('.fulfilment').getByRole('button').allInnerTexts(), ['Change e-mail address']);
   await page.getByRole('link', { name: 'Packing', exact: true }).click();
   await page.locator('.parcel', { hasText: order.id.slice(-6) }).getByText('Do not ship').waitFor();
   await page.getByRole('link', { name: 'Overview' }).click();
   await page.getByRole('link', { name: 'Respond to a dispute' }).first().waitFor();
   await checkLayout(page, 'tasks');
+  await sandbox(page, order, 'lose_dispute');
+  await openTask(page, order, 'dispute_lost', 'End an order after a lost dispute');
+  page.once('dialog', (dialog) => dialog.accept());
+  await button(page, 'End the order').click();
+  await outcome(page, 'The order is ended.');
+  const { status, refunded } = await fulfilmentOf(page, order);
+  assert.deepEqual([status, refunded.minor], ['canceled', 300]);
+});
+
+test('a lost parcel is voided, its recipient is corrected, and the missing copy is a task', async (t) => {
+  const book = { id: `last-${Date.now()}`, title: 'Last Okapi', price: { currency: 'EUR', minor: 900 }, stock: 1 };
+  const page = await signIn(t);
+  await adminApi(page, 'POST', 'books', book);
+  const order = await placeOrder(page, { [book.id]: 1 });
+  await page.goto(`/console/orders/${order.id}`);
+  const enter = async (label, text) => { await field(page, label).fill(text); await page.keyboard.press('Enter'); };
+  await button(page, 'Record shipment').click();
+  await enter('Carrier', 'DHL');
+  await button(page, 'Edit tracking').click();
+  await enter('Tracking number', 'JJD000009');
+  await page.getByText('JJD000009').waitFor();
+  page.once('dialog', (dialog) => dialog.accept());
+  await button(page, 'Void as lost').click();
+  await button(page, 'Change recipient').click();
+  await enter('Postal code', '1');
+  assert.ok(await errorOf(field(page, 'Postal code')));
+  await checkLayout(page, 'recipient');
+  await enter('Postal code', '10999');
+  await page.getByText(/Ships to .*10999/).waitFor();
+  await button(page, 'Change e-mail address').click();
+  await enter('E-mail address', 'ada?bcc=eve@example.org');
+  assert.equal(await page.getByRole('link', { name: 'ada?bcc' }).getAttribute('href'), 'mailto:ada%3Fbcc%3Deve@example.org');
+  await page.goto('/console');
+  await page.getByRole('link', { name: 'Obtain or refund 1 missing copy: Last Okapi' }).first().waitFor();
+  await checkLayout(page, 'shortfall');
 });
 
 test('an order with a differing capture is resolved and can then be shipped', async (t) => {

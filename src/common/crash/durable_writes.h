@@ -67,9 +67,9 @@
   X(kLeadEntry, "lead_entry", "executor", "term of a new leader")                                \
   X(kProjection, "projection", "executor", "state transitions in the order rows")                \
   X(kShipment, "shipment", "orchestrator", "shipment and its change")                            \
-  X(kTracking, "tracking", "orchestrator", "corrected tracking data of a shipment") \
-  X(kShipmentVoid, "shipment_void", "orchestrator", "voided shipment and its stock adjustment") \
-  X(kRecipient, "recipient", "orchestrator", "corrected recipient or e-mail address") \
+  X(kTracking, "tracking", "orchestrator", "corrected tracking data of a shipment")              \
+  X(kShipmentVoid, "shipment_void", "orchestrator", "voided shipment and its stock adjustment")  \
+  X(kRecipient, "recipient", "orchestrator", "corrected recipient or e-mail address")            \
   X(kRefund, "refund", "orchestrator", "refund, its parts, restocking and its change")           \
   X(kRefundAction, "refund_action", "orchestrator", "operator's decision on an open refund")     \
   X(kWithdrawal, "withdrawal", "orchestrator", "withdrawal declared or closed")                  \

@@ -64,11 +64,13 @@ std::optional<std::string> CustomerTokens::verify(std::string_view token,
 }
 
 std::string CustomerTokens::issue_link(const LinkedOrder& link, base::WallMs since_ms) const {
-  return sign_subject(platform_key_, kLinkPurpose, link.id.value + "-" + std::to_string(link.email_version), since_ms + kOrderLinkLifetimeMs);
+  return sign_subject(platform_key_, kLinkPurpose,
+                      link.id.value + "-" + std::to_string(link.email_version),
+                      since_ms + kOrderLinkLifetimeMs);
 }
 
 std::optional<LinkedOrder> CustomerTokens::verify_link(std::string_view token,
-                                                        base::WallMs now_ms) const {
+                                                       base::WallMs now_ms) const {
   const std::string_view subject = verified_subject(platform_key_, kLinkPurpose, token, now_ms);
   const size_t dash = subject.find('-');
   const auto order_id = ids::parse_order_id(subject.substr(0, dash));

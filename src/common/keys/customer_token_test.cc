@@ -34,8 +34,8 @@ TEST(CustomerToken, IsValidForThirtyDays) {
 TEST(OrderLinkToken, IsValidForOneDayAndOnlyAsLink) {
   const CustomerTokens tokens(key('k'));
   const ids::OrderId order_id{"ord_01J8ZQ4T5V6W7X8Y9ZABCDEFGH"};
-  const std::string link = tokens.issue_link(order_id, kSinceMs);
-  EXPECT_EQ(tokens.verify_link(link, kSinceMs + 86'400'000 - 1), order_id);
+  const std::string link = tokens.issue_link({order_id, 2}, kSinceMs);
+  EXPECT_EQ(tokens.verify_link(link, kSinceMs + 86'400'000 - 1), (LinkedOrder{order_id, 2}));
   EXPECT_EQ(tokens.verify_link(link, kSinceMs + 86'400'000), std::nullopt);
   EXPECT_EQ(CustomerTokens(key('o')).verify_link(link, kSinceMs), std::nullopt);
   EXPECT_EQ(tokens.verify(link, kSinceMs), std::nullopt);

@@ -164,9 +164,9 @@ TEST_F(InventoryTest, ImportTreatsQuantityAsShelfCount) {
 
   EXPECT_EQ(import({"emma", "walden"}, {10, 0}), 0);  // Reimports the same file after sales.
   EXPECT_EQ(stock("emma"), (StockRow{10, 2, 4, 4}));
-  EXPECT_EQ(import({"emma"}, {13}), 1);  // Thirteen on the shelf, two of them held.
+  EXPECT_EQ(import({"emma"}, {17}), 1);  // Includes the two held and the four unshipped copies.
   EXPECT_EQ(stock("emma"), (StockRow{17, 2, 4, 11}));
-  EXPECT_EQ(import({"emma"}, {1}), 1);  // One copy fewer than is held.
+  EXPECT_EQ(import({"emma"}, {5}), 1);  // One copy fewer than is committed.
   EXPECT_EQ(stock("emma"), (StockRow{5, 2, 4, -1}));
   EXPECT_EQ(send_one(Phase::kPrepare, 1, new_order()), ResultCode::kVotedNo);
   EXPECT_EQ(send_one(Phase::kAbort, 1, held), ResultCode::kAborted);

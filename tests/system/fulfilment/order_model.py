@@ -107,10 +107,7 @@ class OrderModel:
         return True
 
     def cancel(self):
-        """The refund's e-mail confirms a cancellation, even if no money is left."""
-        is_valid = self.refund(all=True, restock=True)
-        self.refunds[-1].has_succeeded |= not self.refunds[-1].amount
-        return is_valid
+        return self.refund(all=True, restock=True)
 
     def _copies_left(self, book_id, returned=None, **_):
         line = self.lines[book_id]

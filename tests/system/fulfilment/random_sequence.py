@@ -1,6 +1,7 @@
 """Random steps on one order, which the shop and the model both take. A subclass plays the payment provider."""
 import collections
 import concurrent.futures
+import copy
 import random
 import time
 import uuid
@@ -83,6 +84,8 @@ class Sequence:
         self.history.append((path, response.status, fields))
         if self.model.is_disputed:
             assert expect(409, response)["code"] == "order_disputed"
+        elif path == "/shipments" and not self.model.refundable:
+            expect(409 if copy.deepcopy(self.model).ship(fields.get("lines")) else 422, response)
         elif apply_to_model():
             expect(201 if path == "/shipments" else 202, response)
             self.accepted.append((path, body, key, response))
@@ -106,6 +109,8 @@ class Sequence:
             {"all": True, "restock": pick([True, False])}, {"lines": lines}, {"lines": lines[:1]}, {"delivery": True},
             {"lines": lines, "delivery": True}, {"amount": pick([1, left or 1, left + 1])}, {"amount": 100},
             {"amount": self.random.randint(1, left // 2 + 1)}])
+        if "lost" in self.model.disputes:  # A refund of copies would end the order; see test_shelf.py.
+            fields = pick([{"delivery": True}, {"amount": 1}])
         self.post("/refunds", lambda: self.model.refund(**fields), reason="Test", **fields)
 
     def cancel(self):
@@ -118,7 +123,7 @@ class Sequence:
 
     def race(self):
         """Exactly one of a cancellation and a simultaneous first shipment succeeds."""
-        if self.model.status != "unshipped" or self.model.is_disputed:
+        if self.model.status != "unshipped" or self.model.is_disputed or not self.model.refundable:
             return
         body = {"version": self.wait_for_agreement()["version"], "carrier": "DHL"}
         statuses = at_once(lambda: self.order.as_buyer("POST", "/cancel").status,

@@ -171,7 +171,7 @@ TEST_F(RequestLimitsTest, OrderLinkRequestsHaveOwnLimitAndLinkIsValidCredential)
   EXPECT_EQ(send(kPupil, "/v1/order-links", {}, "POST")->response().status, 200);
   EXPECT_EQ(send(kPupil, "/v1/order-links", {}, "POST")->response().status, 429);
   const std::string link =
-      auth_.customer_tokens.issue_link({"ord_01J0000000000000000000000A"}, clock_.wall_ms());
+      auth_.customer_tokens.issue_link({{"ord_01J0000000000000000000000A"}}, clock_.wall_ms());
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(status(kPupil, "/v1/customers/me/orders", {{"Authorization", "Bearer " + link}}),
               200);

@@ -34,7 +34,8 @@ constexpr postgres::Statement kLockCapture{
     "WHERE key = $1::text || ':capture' AND outcome = 'approved' FOR UPDATE"};
 constexpr postgres::Statement kReadRefundConditions{
     "SELECT EXISTS (SELECT FROM sandbox.refund_hold WHERE order_id = $1) AS held,"
-    " EXISTS (SELECT FROM sandbox.dispute WHERE order_id = $1 AND status IN ('open', 'lost')) AS disputed"};
+    " EXISTS (SELECT FROM sandbox.dispute WHERE order_id = $1 AND status IN ('open', 'lost')) AS "
+    "disputed"};
 constexpr postgres::Statement kInsertSandboxRefund{
     "INSERT INTO sandbox.refund (key, id, order_id, intent_id, attempt_id, currency, amount_minor,"
     " outcome) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"};
@@ -65,7 +66,8 @@ constexpr postgres::Statement kOpenSandboxDispute{
     "WITH escalated AS (UPDATE sandbox.dispute SET status = $5"
     " WHERE order_id = $1 AND status = 'inquiry' RETURNING 1) "
     "INSERT INTO sandbox.dispute (order_id, id, currency, amount_minor, status, reason) "
-    "SELECT $1, $2, $3, $4, $5, CASE $5 WHEN 'open' THEN 'fraudulent' ELSE 'product_not_received' END "
+    "SELECT $1, $2, $3, $4, $5, CASE $5 WHEN 'open' THEN 'fraudulent' ELSE 'product_not_received' "
+    "END "
     "WHERE NOT EXISTS (SELECT FROM escalated)"};
 constexpr postgres::Statement kCloseSandboxDispute{
     "UPDATE sandbox.dispute SET status = $2 WHERE order_id = $1 AND status IN ('open', 'inquiry')"};
@@ -192,7 +194,8 @@ absl::Status apply_event(postgres::Transaction& transaction, const LockedCapture
       if (amount_minor == 0) amount_minor = locked.captured.minor;
       return transaction
           .query(kOpenSandboxDispute,
-                 {order_id, "dp_" + ulid, locked.captured.currency, amount_minor, event == SandboxEvent::kOpenInquiry ? "inquiry" : "open"})
+                 {order_id, "dp_" + ulid, locked.captured.currency, amount_minor,
+                  event == SandboxEvent::kOpenInquiry ? "inquiry" : "open"})
           .status();
     case SandboxEvent::kWinDispute:
     case SandboxEvent::kLoseDispute:

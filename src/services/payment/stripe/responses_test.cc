@@ -141,6 +141,15 @@ TEST(StripeResponses, RefundStatusesMapToThreeAndAnUnknownOneIsAnError) {
   EXPECT_FALSE(parse_refund_page(reversal_list("new"), "").ok());
 }
 
+TEST(StripeResponses, UndecidedDisputeWithARefundableChargeIsAnInquiry) {
+  for (const auto& [name, status] : {std::pair{"warning_needs_response", DisputeStatus::kInquiry},
+                                     {"warning_closed", DisputeStatus::kWon}}) {
+    std::string list = reversal_list(name);
+    list.insert(list.find(R"("status")"), R"("is_charge_refundable": true, )");
+    EXPECT_EQ(parse_dispute_page(list, "bookstore").value().entries.at(0).reversal.status, status);
+  }
+}
+
 TEST(StripeResponses, InquiriesCountAsDisputesAndOtherShopsAreSkipped) {
   using enum DisputeStatus;
   for (const auto& [name, status] : {std::pair{"warning_needs_response", kOpen},

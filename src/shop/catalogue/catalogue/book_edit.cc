@@ -27,8 +27,8 @@ absl::StatusOr<std::optional<EditableBook>> editable_of(
     const absl::StatusOr<postgres::Result>& rows) {
   return postgres::maybe_one<EditableBook>(rows, [](const postgres::Row& row) {
     const auto copies = [&](const char* column) { return row.maybe_int64(column).value_or(0); };
-    return EditableBook{Store::read_book(row), std::string(row.raw("url")),
-                        copies("on_hand"), copies("committed"), copies("available")};
+    return EditableBook{Store::read_book(row), std::string(row.raw("url")), copies("on_hand"),
+                        copies("committed"), copies("available")};
   });
 }
 

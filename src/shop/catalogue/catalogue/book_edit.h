@@ -16,7 +16,7 @@ namespace bookstore::catalogue {
 
 struct EditableBook {
   ListedBook listed;
-  std::string cover_url;             // Empty if the book has none.
+  std::string cover_url;  // Empty if the book has none.
   // Numbers of copies (ADR 126). None is negative.
   int64_t on_hand = 0, committed = 0, available = 0;
 };

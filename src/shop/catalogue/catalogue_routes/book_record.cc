@@ -194,7 +194,8 @@ catalogue::BookRow read_book_record(const json::Value& record, const std::string
   if (!record.is_object()) return row;
   read_plain_members(reader, row);
   read_nested_members(reader, row.book, errors);
-  for (const char* read_only : {"on_hand", "committed", "available", "revision"}) reader.integer(read_only);
+  for (const char* read_only : {"on_hand", "committed", "available", "revision"})
+    reader.integer(read_only);
   reader.reject_unknown_members();
   if (row.book.id.empty()) row.book.id = path_id;
   if (!path_id.empty() && row.book.id != path_id)

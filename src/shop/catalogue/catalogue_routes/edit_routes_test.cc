@@ -48,15 +48,21 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
   EXPECT_EQ(json::Value(cleared),
             *json::parse(R"({"id": "tides", "title": "Tides", "authors": [], "language": "und",
     "subjects": [], "description": "", "condition": "new", "available": 4,
-    "price": {"currency": "EUR", "minor": 700}})"));
+    "on_hand": 4, "committed": 0, "price": {"currency": "EUR", "minor": 700}})"));
 }
 
 TEST_F(BookEditRoutesTest, StockChangesOnlyWithCount) {
-  sql("UPDATE inventory.stock SET sold = 3");
+  sql("UPDATE inventory.stock SET sold = 3, fulfilled = 2");
   json::Object record = minimal();
   EXPECT_EQ(record_of(admin("PUT", "/dune", record)).at("available"), 7);
   record["stock"] = 10;
-  EXPECT_EQ(record_of(admin("PUT", "/dune", record)).at("available"), 10);
+  EXPECT_EQ(record_of(admin("PUT", "/dune", record)).at("available"), 9);
+  record["stock"] = 0;
+  EXPECT_EQ(record_of(admin("PUT", "/dune", record)).at("available"), 0);
+  const http::Response tasks = get("/admin/v1/tasks", {{"Authorization", operator_bearer()}});
+  EXPECT_EQ(
+      record_of(tasks).at("shortfalls"),
+      *json::parse(R"([{"book_id": "dune", "title": "Tides", "on_hand": 0, "committed": 1}])"));
 }
 
 TEST_F(BookEditRoutesTest, OutdatedRevisionReturns412) {

@@ -38,8 +38,9 @@ struct Mail {
 
 // Renders a mail in `record.language`, or in the shop's default language if that has no texts.
 // `detail` is the shipment's id for kShipment, the refund's id for kRefund and kCancellation,
-// the number (from 1) for kWithdrawal and the link's URL for kOrderLink; other kinds ignore it. kOrderLink reads only `record.language`. Returns NotFound if
-// `record` lacks the shipment, the refund or the withdrawal.
+// the number (from 1) for kWithdrawal and the link's URL for kOrderLink; other kinds ignore it.
+// kOrderLink reads only `record.language`. Returns NotFound if `record` lacks the shipment, the
+// refund or the withdrawal.
 absl::StatusOr<Mail> render_mail(const Shop& shop, MailKind kind, const fulfilment::Record& record,
                                  std::string_view detail = {});
 

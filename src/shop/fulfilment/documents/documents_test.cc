@@ -83,7 +83,7 @@ TEST_F(Documents, MailsDescribeTheirOwnEvent) {
   EXPECT_THAT(mail(MailKind::kRefund, "ref_1").text,
               AllOf(HasSubstr("refunded EUR\u00a013.41"), HasSubstr("1 × Middlemarch"),
                     Not(HasSubstr(record_.refunds[0].reason))));
-  EXPECT_THAT(mail(MailKind::kWithdrawal).text,
+  EXPECT_THAT(mail(MailKind::kWithdrawal, "1").text,
               AllOf(HasSubstr("7 March 2026 at 10:00 UTC"), HasSubstr("One copy is enough.")));
   EXPECT_THAT(mail(MailKind::kOrderLink, "https://a.example/#x&y").text,
               AllOf(HasSubstr("\nhttps://a.example/#x&y\n"), Not(HasSubstr("Ada"))));
@@ -112,8 +112,16 @@ TEST_F(Documents, RefundWithoutMoneyHasNoAmountInItsMailAndIsNotOnTheReceipt) {
   EXPECT_THAT(mail(MailKind::kRefund, "ref_1").text, HasSubstr("ist storniert.\n"));
 }
 
+TEST_F(Documents, ConfirmationContainsTheTermsAndTheWithdrawalInstructions) {
+  const Mail confirmation = mail(MailKind::kConfirmation, "");
+  for (const char* text : {"Text of the page terms", "Text of the page returns"}) {
+    EXPECT_THAT(confirmation.text, HasSubstr(text));
+    EXPECT_THAT(confirmation.html, HasSubstr(text));
+  }
+}
+
 TEST_F(Documents, MailAboutMissingEventIsNotFound) {
-  record_.withdrawal.reset();
+  record_.withdrawals.clear();
   for (const MailKind kind : {MailKind::kShipment, MailKind::kRefund, MailKind::kWithdrawal})
     EXPECT_TRUE(absl::IsNotFound(render_mail(shop_, kind, record_, "other").status()));
 }
@@ -129,7 +137,7 @@ TEST_F(Documents, HostileTextIsEscapedInHtmlAndLiteralInText) {
   record_.customer.name = record_.destination.name = record_.billing_address.line1 = hostile;
   record_.shipments[0].carrier = record_.shipments[0].tracking_number = hostile;
   record_.shipments[0].tracking_url = "javascript:alert(1)";
-  record_.withdrawal->note = record_.language = hostile;
+  record_.withdrawals[0].note = record_.language = hostile;
   shop_.name = hostile + "\r\nBcc: a@example.org\x01";
   std::vector<std::string> pages = {receipt_html(shop_, record_, hostile),
                                     pick_list_html(shop_, {{record_}}, hostile),
@@ -187,7 +195,7 @@ TEST_F(Documents, PickListSumsWhatIsLeftAndNamesBlockedOrders) {
 
 TEST_F(Documents, PackingListBlocksWithdrawnAndFullyRefundedOrders) {
   Packing packing{{unshipped("ord_A"), unshipped("ord_B")}, {}};
-  packing.records[0].withdrawal = fulfilment::Withdrawal{.open = true};
+  packing.records[0].withdrawals = {{.open = true}};
   fulfilment::Record& refunded = packing.records[1];
   const int64_t total_minor = fulfilment::balance_of(refunded).refundable.gross_minor;
   const auto planned = fulfilment::plan_refund(refunded, {.amount_minor = total_minor});

@@ -20,9 +20,13 @@ fulfilment::Record example_record();
 
 // Every kind of e-mail, with a `detail` that render_mail() accepts for example_record().
 inline constexpr std::pair<MailKind, const char*> kExampleMails[] = {
-    {MailKind::kConfirmation, ""},  {MailKind::kNotCompleted, ""},
-    {MailKind::kShipment, "shp_1"}, {MailKind::kRefund, "ref_1"},
-    {MailKind::kCancellation, "ref_1"}, {MailKind::kWithdrawal, "1"},    {MailKind::kOrderLink, "https://shop.example/orders#a&b"}};
+    {MailKind::kConfirmation, ""},
+    {MailKind::kNotCompleted, ""},
+    {MailKind::kShipment, "shp_1"},
+    {MailKind::kRefund, "ref_1"},
+    {MailKind::kCancellation, "ref_1"},
+    {MailKind::kWithdrawal, "1"},
+    {MailKind::kOrderLink, "https://shop.example/orders#a&b"}};
 
 // Return the variables of each format text and of each document, by name. No array is empty.
 json::Object example_format_variables();

@@ -86,7 +86,8 @@ absl::StatusOr<Tasks> read_tasks(postgres::Pool& pool, base::Deadline deadline) 
   BOOKSTORE_ASSIGN_OR_RETURN(const auto counts, pool.query(kTaskCounts, {kTaskCountMax}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kTasks, {kTasksPerKindMax}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(Tasks tasks, postgres::one<Tasks>(counts));
-  BOOKSTORE_ASSIGN_OR_RETURN(tasks.shortfalls, postgres::all<Shortfall>(pool.query(kShortfalls, {kTasksPerKindMax}, deadline)));
+  BOOKSTORE_ASSIGN_OR_RETURN(tasks.shortfalls, postgres::all<Shortfall>(pool.query(
+                                                   kShortfalls, {kTasksPerKindMax}, deadline)));
   // A task whose time is damaged must still be shown.
   postgres::read_each(rows, [&](const postgres::Row& row) {
     tasks.orders.push_back(postgres::as<Tasks::Task>(row));

@@ -150,7 +150,8 @@ json::Array Variables::legal_texts() const {
     if (page == shop_.settings->legal_pages.end()) continue;
     auto text = std::ranges::find(page->second, formats_.language(), &shop::LegalText::language);
     if (text == page->second.end()) text = page->second.begin();
-    texts.push_back(json::Object{{"title", formats_.text("legal." + id)}, {"text", text->markdown}});
+    texts.push_back(
+        json::Object{{"title", formats_.text("legal." + id)}, {"text", text->markdown}});
   }
   return texts;
 }

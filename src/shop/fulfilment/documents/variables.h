@@ -44,8 +44,9 @@ class Formats {
 std::string percent_digits(int32_t basis_points);
 
 // In the order of MailKind.
-inline constexpr auto kMailKindNames = std::to_array<std::string_view>(
-    {"confirmation", "not_completed", "cancellation", "shipment", "refund", "withdrawal", "order_link"});
+inline constexpr auto kMailKindNames =
+    std::to_array<std::string_view>({"confirmation", "not_completed", "cancellation", "shipment",
+                                     "refund", "withdrawal", "order_link"});
 
 // Returns true if the buyer has been sent the money.
 bool is_paid(const fulfilment::Refund& refund);

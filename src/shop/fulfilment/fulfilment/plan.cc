@@ -19,7 +19,9 @@ Rejection refused(std::string detail) {
 }
 
 Rejection disputed() {
-  return {"order_disputed", "A dispute blocks this. If it is lost, refund all that is left: that ends the order and sends no money."};
+  return {"order_disputed",
+          "A dispute blocks this. If it is lost, refund all that is left: that ends the order and "
+          "sends no money."};
 }
 
 Rejection too_many_copies(size_t index, uint32_t left, const char* what) {
@@ -251,24 +253,30 @@ std::optional<Rejection> check_void(const Record& record, const Shipment& shipme
     return refused("The order has too many shipments. Refund it instead.");
   const Balance balance = balance_of(record);
   for (size_t i = 0; i < balance.lines.size(); ++i) {
-    const auto line = std::ranges::find(shipment.lines, record.order.lines[i].book_id, &ShipmentLine::book_id);
+    const auto line =
+        std::ranges::find(shipment.lines, record.order.lines[i].book_id, &ShipmentLine::book_id);
     if (line != shipment.lines.end() && line->quantity > balance.lines[i].returnable)
       return refused("Copies of this shipment have been refunded. Refund the others too.");
   }
   return std::nullopt;
 }
 
-std::optional<Rejection> check_recipient(const Record& record, const RecipientRequest& request, const shop::Settings& settings) {
+std::optional<Rejection> check_recipient(const Record& record, const RecipientRequest& request,
+                                         const shop::Settings& settings) {
   if (record.anonymised) return refused("The order's address has been erased.");
   if (!request.destination || request.destination == record.destination) return std::nullopt;
   if (std::ranges::none_of(balance_of(record).lines, &LineBalance::to_ship))
     return refused("Nothing is left to ship. To send a parcel again, void its shipment first.");
   const orders::Address& from = record.destination.address;
   const orders::Address& to = request.destination->address;
-  if (shop::have_same_charges(settings, {from.country, from.region}, {to.country, to.region}, record.order.created_at_ms))
+  if (shop::have_same_charges(settings, {from.country, from.region}, {to.country, to.region},
+                              record.order.created_at_ms))
     return std::nullopt;
-  return invalid_field(from.country == to.country ? "/shipping_address/region" : "/shipping_address/country", "charges_differ",
-                       "This destination has another tax or delivery price. Refund the order, and ask the buyer to order again.");
+  return invalid_field(
+      from.country == to.country ? "/shipping_address/region" : "/shipping_address/country",
+      "charges_differ",
+      "This destination has another tax or delivery price. Refund the order, and ask the buyer to "
+      "order again.");
 }
 
 bool can_withdraw(const Record& record) {

@@ -28,8 +28,9 @@ inline constexpr std::string_view kCodeNotListed = "not_listed";
 
 // Why a request changed nothing.
 struct Rejection {
-  // A problem code of the API: no_such_order, no_such_refund, no_such_shipment, order_not_completed, stale_version,
-  // order_disputed, too_late_to_cancel, key_reused, action_refused or validation_failed.
+  // A problem code of the API: no_such_order, no_such_refund, no_such_shipment,
+  // order_not_completed, stale_version, order_disputed, too_late_to_cancel, key_reused,
+  // action_refused or validation_failed.
   std::string_view problem;
   std::string detail;
   std::string pointer = {};    // JSON Pointer of the field at fault. May be empty.
@@ -88,7 +89,8 @@ struct RecipientRequest {
   std::optional<std::string> email;
 };
 // Allows another destination only while copies are left to ship, and if it has the same charges.
-std::optional<Rejection> check_recipient(const Record& record, const RecipientRequest& request, const shop::Settings& settings);
+std::optional<Rejection> check_recipient(const Record& record, const RecipientRequest& request,
+                                         const shop::Settings& settings);
 
 // Returns true if it is too late for the buyer to cancel, and a copy has not been refunded.
 bool can_withdraw(const Record& record);

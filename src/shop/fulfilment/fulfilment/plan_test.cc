@@ -114,14 +114,42 @@ TEST(Plan, LinesBeyondWhatIsLeftAreRejectedByField) {
   EXPECT_EQ(verdict(plan_shipment(record, {})), "/lines");
 }
 
-TEST(Plan, DisputeBlocksShipmentsAndRefundsUnlessItIsWon) {
+TEST(Plan, StatusAndReasonOfADisputeDecideWhatItBlocks) {
+  using enum DisputeStatus;
   Record record = priced({{1000, 1}});
-  for (const auto status : {DisputeStatus::kOpen, DisputeStatus::kLost, DisputeStatus::kWon}) {
-    record.disputes = {{"dp", status}};
-    const std::string expected = status == DisputeStatus::kWon ? "ok" : "order_disputed";
-    EXPECT_EQ(verdict(plan_shipment(record, {})), expected);
-    EXPECT_EQ(verdict(plan_refund(record, {.all = true})), expected);
+  for (const auto& [status, reason, ships, pays, is_fraud] :
+       {std::tuple{kOpen, "fraudulent", false, false, true},
+        {kOpen, "product_not_received", false, false, false},
+        {kInquiry, "fraudulent", false, true, true},
+        {kInquiry, "product_not_received", true, true, false},
+        {kLost, "fraudulent", false, false, true},
+        {kWon, "fraudulent", true, true, false}}) {
+    record.disputes = {{"dp", status, reason}};
+    EXPECT_EQ(verdict(plan_shipment(record, {})), ships ? "ok" : "order_disputed");
+    EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 1})), pays ? "ok" : "order_disputed");
+    EXPECT_EQ(verdict(plan_refund(record, {.all = true})) == "ok", status != kOpen);
+    EXPECT_EQ(balance_of(record).fraud_claimed, is_fraud);
   }
+}
+
+TEST(Plan, LostDisputeEndsWithoutMoneyAndItsReversalIsRefundable) {
+  Record record = priced({{1000, 1}});
+  record.disputes = {{"dp", DisputeStatus::kLost}};
+  take(record, {.all = true});
+  EXPECT_EQ(balance_of(record).status, Status::kCanceled);
+  EXPECT_EQ(balance_of(record).refunded, shop::Part());
+  EXPECT_TRUE(record.refunds[0].attempts.empty());
+  record.disputes[0].status = DisputeStatus::kWon;
+  take(record, {.all = true});
+  EXPECT_EQ(balance_of(record).refundable, shop::Part());
+}
+
+TEST(Plan, FullyRefundedOrderIsNotShippedEvenBeforeTheRefundIsBooked) {
+  Record record = priced({{1000, 1}});
+  take(record, {.amount_minor = balance_of(record).refundable.gross_minor - 1});
+  EXPECT_EQ(verdict(plan_shipment(record, {})), "ok");
+  record.unmatched_refunds = {{"re_1", 1}};
+  EXPECT_EQ(verdict(plan_shipment(record, {})), "action_refused");
 }
 
 TEST(PlanRefundAction, RetryAndPaidOutsideNeedFailureOrADayAndAFreshList) {

@@ -95,7 +95,8 @@ Balance balance_of(const Record& record) {
 }
 
 bool has_copies_left(const Balance& balance) {
-  return std::ranges::any_of(balance.lines, [](const LineBalance& line) { return line.to_ship + line.returnable > 0; });
+  return std::ranges::any_of(
+      balance.lines, [](const LineBalance& line) { return line.to_ship + line.returnable > 0; });
 }
 
 namespace {
@@ -122,7 +123,8 @@ ProviderChanges compare_with_provider(const Record& record, const ProviderState&
   for (const Dispute& dispute : state.disputes) {
     const auto known = std::ranges::find(record.disputes, dispute.id, &Dispute::id);
     if (known == record.disputes.end() ||
-        (dispute.status != known->status && (!is_decided(known->status) || dispute.status == DisputeStatus::kWon)))
+        (dispute.status != known->status &&
+         (!is_decided(known->status) || dispute.status == DisputeStatus::kWon)))
       changes.disputes.push_back(dispute);
   }
   return changes;

@@ -36,7 +36,8 @@ struct Shipment {
   std::optional<std::string> voided = {};  // kNeverSent or kParcelLost.
 };
 // Both the columns that are read and the members of the admin API's JSON.
-BOOST_DESCRIBE_STRUCT(Shipment, (), (id, created_at_ms, carrier, tracking_number, tracking_url, voided))
+BOOST_DESCRIBE_STRUCT(Shipment, (),
+                      (id, created_at_ms, carrier, tracking_number, tracking_url, voided))
 
 // The status of a refund's newest attempt, or kPaidOutside (docs/protocol.md B2, B3).
 enum class RefundStatus : uint8_t {
@@ -117,8 +118,8 @@ struct Record {
   orders::Address billing_address;
   orders::ShippingAddress destination;  // The customer and billing address unless it is a gift.
   bool anonymised = false;
-  std::string language;  // ISO 639. Empty if unknown.
-  int64_t email_version = 0;  // The number of corrections of customer.email.
+  std::string language;             // ISO 639. Empty if unknown.
+  int64_t email_version = 0;        // The number of corrections of customer.email.
   std::vector<Shipment> shipments;  // Includes the voided ones.
   std::vector<Refund> refunds;
   std::vector<UnmatchedRefund> unmatched_refunds;

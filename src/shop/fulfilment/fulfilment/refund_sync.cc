@@ -47,7 +47,7 @@ constexpr Statement kStoreDispute{
     "INSERT INTO orders.dispute AS d (order_id, dispute_id, status, reason, amount_minor) "
     "VALUES ($1, $2, $3, $4, $5) ON CONFLICT (order_id, dispute_id) DO UPDATE "
     "SET status = excluded.status, reason = excluded.reason, amount_minor = excluded.amount_minor, "
-"label_pending = d.label_pending OR excluded.status = 'won' OR excluded.reason <> d.reason"};
+    "label_pending = d.label_pending OR excluded.status = 'won' OR excluded.reason <> d.reason"};
 constexpr Statement kMarkLabelled{
     "UPDATE orders.dispute SET label_pending = false "
     "WHERE order_id = $1 AND dispute_id = $2 AND status = $3"};

@@ -162,7 +162,8 @@ constexpr Statement kStoreRefundPart{
     "goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor) "
     "VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (refund_id, book_id) DO UPDATE "
     "SET goods_minor = $6, goods_tax_minor = $7, delivery_minor = $8, delivery_tax_minor = $9"};
-constexpr Statement kAdjustStock{"SELECT inventory.adjust_stock($1, $2, $3::text[], $4::bigint[], $5::bigint[])"};
+constexpr Statement kAdjustStock{
+    "SELECT inventory.adjust_stock($1, $2, $3::text[], $4::bigint[], $5::bigint[])"};
 constexpr Statement kRequestSync{"SELECT orders.request_refund_sync($1)"};
 constexpr Statement kDeleteUnmatched{
     "DELETE FROM orders.unmatched_refund WHERE order_id = $1 AND provider_refund_id = $2"};
@@ -266,13 +267,16 @@ std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
 }
 
 // Like run_command(), for a shipment that can still be corrected.
-absl::StatusOr<Outcome> correct_shipment(postgres::Pool& pool, const Command& command, const std::string& shipment_id, base::Deadline deadline,
+absl::StatusOr<Outcome> correct_shipment(
+    postgres::Pool& pool, const Command& command, const std::string& shipment_id,
+    base::Deadline deadline,
     const std::function<std::optional<Rejection>(Change&, Shipment&)>& decide) {
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
     const auto found = std::ranges::find(change.order.shipments, shipment_id, &Shipment::id);
     if (found == change.order.shipments.end()) return Rejection{"no_such_shipment", ""};
     if (found->voided) return Rejection{"action_refused", "The shipment has been voided."};
-    if (change.order.anonymised) return Rejection{"action_refused", "The order's address has been erased."};
+    if (change.order.anonymised)
+      return Rejection{"action_refused", "The order's address has been erased."};
     change.id = shipment_id;
     return decide(change, *found);
   });
@@ -290,9 +294,10 @@ absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const R
     const Shipment& shipment = change.order.shipments.emplace_back(std::get<Shipment>(planned));
     change.id = new_id("shp_", pool.clock());
     const std::vector<std::string> book_ids = book_ids_of(shipment);
-    change.writes.add(kInsertShipment, {change.id, target.order_id.value, shipment.carrier,
-                                        shipment.tracking_number, shipment.tracking_url, book_ids,
-                                        quantities_of(shipment), Bytes{key.key}, Bytes{key.request}});
+    change.writes.add(kInsertShipment,
+                      {change.id, target.order_id.value, shipment.carrier, shipment.tracking_number,
+                       shipment.tracking_url, book_ids, quantities_of(shipment), Bytes{key.key},
+                       Bytes{key.request}});
     const std::vector<int64_t> removed = quantities_of(shipment, -1);
     change.writes.add(kAdjustStock, {"shipment", change.id, book_ids, removed, removed});
     change.record("shipment.created", {{"shipment_id", change.id}});
@@ -300,37 +305,48 @@ absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const R
   });
 }
 
-absl::StatusOr<Outcome> correct_tracking(postgres::Pool& pool, const Target& target, const std::string& shipment_id, const ShipmentRequest& request, base::Deadline deadline) {
+absl::StatusOr<Outcome> correct_tracking(postgres::Pool& pool, const Target& target,
+                                         const std::string& shipment_id,
+                                         const ShipmentRequest& request, base::Deadline deadline) {
   const Command command{DurableWrite::kTracking, target.order_id, target.version};
   return correct_shipment(pool, command, shipment_id, deadline, [&](Change& change, Shipment& old) {
-    if (old.carrier != request.carrier || old.tracking_number != request.tracking_number || old.tracking_url != request.tracking_url) {
-      change.writes.add(kUpdateTracking, {shipment_id, request.carrier, request.tracking_number, request.tracking_url});
+    if (old.carrier != request.carrier || old.tracking_number != request.tracking_number ||
+        old.tracking_url != request.tracking_url) {
+      change.writes.add(kUpdateTracking, {shipment_id, request.carrier, request.tracking_number,
+                                          request.tracking_url});
       change.record("shipment.updated", {{"shipment_id", shipment_id}});
     }
     return std::nullopt;
   });
 }
 
-absl::StatusOr<Outcome> void_shipment(postgres::Pool& pool, const Target& target, const std::string& shipment_id, std::string_view reason, base::Deadline deadline) {
+absl::StatusOr<Outcome> void_shipment(postgres::Pool& pool, const Target& target,
+                                      const std::string& shipment_id, std::string_view reason,
+                                      base::Deadline deadline) {
   const auto decide = [&](Change& change, Shipment& shipment) -> std::optional<Rejection> {
     if (auto rejection = check_void(change.order, shipment)) return rejection;
     shipment.voided = reason;
     change.writes.add(kVoidShipment, {shipment_id, reason});
     const std::vector<int64_t> on_hand = quantities_of(shipment, reason == kNeverSent ? 1 : 0);
-    change.writes.add(kAdjustStock, {reason, shipment_id, book_ids_of(shipment), on_hand, quantities_of(shipment)});
+    change.writes.add(kAdjustStock, {reason, shipment_id, book_ids_of(shipment), on_hand,
+                                     quantities_of(shipment)});
     change.record("shipment.voided", {{"shipment_id", shipment_id}, {"reason", reason}});
     return std::nullopt;
   };
-  return correct_shipment(pool, {DurableWrite::kShipmentVoid, target.order_id, target.version}, shipment_id, deadline, decide);
+  return correct_shipment(pool, {DurableWrite::kShipmentVoid, target.order_id, target.version},
+                          shipment_id, deadline, decide);
 }
 
-absl::StatusOr<Outcome> correct_recipient(postgres::Pool& pool, const Target& target, const RecipientRequest& request, const shop::Settings& settings, base::Deadline deadline) {
+absl::StatusOr<Outcome> correct_recipient(postgres::Pool& pool, const Target& target,
+                                          const RecipientRequest& request,
+                                          const shop::Settings& settings, base::Deadline deadline) {
   const Command command{DurableWrite::kRecipient, target.order_id, target.version};
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
     if (auto rejection = check_recipient(change.order, request, settings)) return rejection;
     if (request.destination && request.destination != change.order.destination) {
       const auto& [name, to] = *request.destination;
-      change.writes.add(kUpdateDestination, {target.order_id.value, to.line1, to.line2, to.city, to.region, to.postal_code, to.country, name});
+      change.writes.add(kUpdateDestination, {target.order_id.value, to.line1, to.line2, to.city,
+                                             to.region, to.postal_code, to.country, name});
       change.record("order.recipient_changed");
     }
     if (request.email && request.email != change.order.customer.email) {
@@ -386,7 +402,9 @@ absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const ids::Orde
     const std::string stored_note = change.order.anonymised ? "" : note;
     if (repeats_withdrawal(change.order, stored_note)) return std::nullopt;
     if (!can_withdraw(change.order)) {
-      return Rejection{"action_refused", "The order has no book to return, or too many withdrawals. Contact the shop."};
+      return Rejection{
+          "action_refused",
+          "The order has no book to return, or too many withdrawals. Contact the shop."};
     }
     const size_t number = change.order.withdrawals.size() + 1;
     change.writes.add(kInsertWithdrawal, {order_id.value, number, stored_note});

@@ -62,10 +62,16 @@ struct RequestKey {
 absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const RequestKey& key,
                              const ShipmentRequest& request, base::Deadline deadline);
 // Replaces the carrier and the tracking data. Ignores request.lines.
-absl::StatusOr<Outcome> correct_tracking(postgres::Pool& pool, const Target& target, const std::string& shipment_id, const ShipmentRequest& request, base::Deadline deadline);
+absl::StatusOr<Outcome> correct_tracking(postgres::Pool& pool, const Target& target,
+                                         const std::string& shipment_id,
+                                         const ShipmentRequest& request, base::Deadline deadline);
 // Returns the shipment's copies to those to ship (B10). `reason` is kNeverSent or kParcelLost.
-absl::StatusOr<Outcome> void_shipment(postgres::Pool& pool, const Target& target, const std::string& shipment_id, std::string_view reason, base::Deadline deadline);
-absl::StatusOr<Outcome> correct_recipient(postgres::Pool& pool, const Target& target, const RecipientRequest& request, const shop::Settings& settings, base::Deadline deadline);
+absl::StatusOr<Outcome> void_shipment(postgres::Pool& pool, const Target& target,
+                                      const std::string& shipment_id, std::string_view reason,
+                                      base::Deadline deadline);
+absl::StatusOr<Outcome> correct_recipient(postgres::Pool& pool, const Target& target,
+                                          const RecipientRequest& request,
+                                          const shop::Settings& settings, base::Deadline deadline);
 // Also adjusts the stock, and closes the withdrawals once nothing is left to refund.
 absl::StatusOr<Outcome> refund(postgres::Pool& pool, const Target& target, const RequestKey& key,
                                const RefundRequest& request, base::Deadline deadline);

@@ -50,6 +50,12 @@ class FulfilmentStore : public orders::OrdersStore {
     return refund(pool(), current(), {std::to_string(++keys_), "body"}, request, deadline())
         .value();
   }
+  std::string ship_now() {
+    return ship(pool(), current(), {std::to_string(++keys_), "body"}, {}, deadline()).value().id;
+  }
+  static std::string on_hand() {
+    return joined("SELECT on_hand FROM inventory.stock ORDER BY book_id");
+  }
   Record apply(const ProviderState& state) {
     return apply_provider_state(pool(), record(), state, deadline()).value();
   }
@@ -125,17 +131,43 @@ TEST_F(FulfilmentStore, RepeatedCancellationRefundsAndRestocksOnce) {
 TEST_F(FulfilmentStore, CancellationWithNothingLeftToRefundRecordsTheChangeForItsMail) {
   refund_now({.amount_minor = 2599});
   EXPECT_EQ(problem(cancel_by_buyer(pool(), id_, deadline())), "ok");
-  EXPECT_EQ(changes(),
-            "refund.created order.canceled_after_payment refund.created refund.succeeded");
+  EXPECT_EQ(changes(), "refund.created order.canceled_after_payment refund.created");
 }
 
-TEST_F(FulfilmentStore, ImportKeepsOnlyTheRestocksAfterItsCount) {
+TEST_F(FulfilmentStore, CancellationFreesTheVoucher) {
+  sql("UPDATE orders.orders SET voucher_code = 'SPRING' WHERE order_id = '" + id_.value + "'");
+  EXPECT_EQ(joined("TABLE orders.voucher_use"), "SPRING");
+  ASSERT_EQ(problem(cancel_by_buyer(pool(), id_, deadline())), "ok");
+  EXPECT_EQ(joined("TABLE orders.voucher_use"), "");
+}
+
+TEST_F(FulfilmentStore, CountIsAdjustedOnlyForLaterReturns) {
+  ship_now();
   const std::string before = joined("SELECT now()");
   refund_now({.all = true, .restock = true});
-  sql("SELECT inventory.import_stock('{bk_0002}', '{5}', '{0}', '" + before + "'); " +
-      "SELECT inventory.import_stock('{bk_0001}', '{5}', '{0}', now())");
-  EXPECT_EQ(stock(), "5 7");
+  sql("SELECT inventory.import_stock('{bk_0002}', '{5}', '" + before + "'); " +
+      "SELECT inventory.import_stock('{bk_0001}', '{5}')");
+  EXPECT_EQ(on_hand(), "5 7");
   EXPECT_EQ(joined("SELECT name FROM inventory.published_audit"), "");
+}
+
+TEST_F(FulfilmentStore, ParcelThatWasNeverSentAddsNothingToALaterCount) {
+  const std::string shipment_id = ship_now();
+  EXPECT_EQ(on_hand(), "9 8");
+  sql("SELECT inventory.import_stock('{bk_0001}', '{5}')");
+  for (const char* expected : {"ok", "action_refused"})
+    EXPECT_EQ(problem(void_shipment(pool(), current(), shipment_id, kNeverSent, deadline())),
+              expected);
+  EXPECT_EQ(on_hand(), "5 10");
+  EXPECT_EQ(record().order.fulfilment, "unshipped");
+  EXPECT_EQ(problem(cancel_by_buyer(pool(), id_, deadline())), "too_late_to_cancel");
+}
+
+TEST_F(FulfilmentStore, LostCopiesAreNeverRestocked) {
+  const std::string shipment_id = ship_now();
+  ASSERT_EQ(problem(void_shipment(pool(), current(), shipment_id, kParcelLost, deadline())), "ok");
+  refund_now({.all = true, .restock = true});
+  EXPECT_EQ(on_hand(), "9 8");
 }
 
 // woocommerce/woocommerce-gateway-stripe#2724.
@@ -177,19 +209,23 @@ TEST_F(FulfilmentStore, BookingBeyondWhatIsRefundableReducesTheBlockedRefund) {
 TEST_F(FulfilmentStore, WithdrawalNeedsAShipmentAndIsClosedByRefundingIt) {
   EXPECT_EQ(problem(declare_withdrawal(pool(), id_, "", deadline())), "action_refused");
   ASSERT_EQ(problem(ship(pool(), current(), {"key", "body"}, {}, deadline())), "ok");
-  for (const char* note : {"first", "second"})
-    EXPECT_EQ(declare_withdrawal(pool(), id_, note, deadline())->record.withdrawal->note, "first");
-  EXPECT_TRUE(refund_now({.amount_minor = 1}).record.withdrawal->open);
-  EXPECT_FALSE(refund_now({.lines = {{"bk_0001", 1}}}).record.withdrawal->open);
+  for (const char* note : {"first", "first", "second"})
+    EXPECT_EQ(problem(declare_withdrawal(pool(), id_, note, deadline())), "ok");
+  EXPECT_EQ(record().withdrawals.size(), 2);
+  EXPECT_TRUE(refund_now({.amount_minor = 1}).record.has_open_withdrawal());
+  EXPECT_TRUE(refund_now({.lines = {{"bk_0001", 1}}}).record.has_open_withdrawal());
+  EXPECT_EQ(declare_withdrawal(pool(), id_, "second", deadline())->record.withdrawals.size(), 3);
+  EXPECT_FALSE(refund_now({.all = true}).record.has_open_withdrawal());
   EXPECT_EQ(problem(close_withdrawal(pool(), current(), deadline())), "action_refused");
+  EXPECT_EQ(problem(declare_withdrawal(pool(), id_, "", deadline())), "action_refused");
 }
 
-TEST_F(FulfilmentStore, WithdrawalStaysOpenWhileCopiesAreLeftToShip) {
-  const ShipmentRequest one_copy{.lines = {{"bk_0001", 1}}};
-  ASSERT_EQ(problem(ship(pool(), current(), {"key", "body"}, one_copy, deadline())), "ok");
-  ASSERT_EQ(problem(declare_withdrawal(pool(), id_, "", deadline())), "ok");
-  EXPECT_TRUE(refund_now({.lines = {{"bk_0001", 1}}}).record.withdrawal->open);
-  EXPECT_FALSE(refund_now({.lines = {{"bk_0002", 2}}}).record.withdrawal->open);
+TEST_F(FulfilmentStore, ClosedWithdrawalCanBeRepeatedUpToTheLimit) {
+  ship_now();
+  for (size_t i = 0; i < kWithdrawalsMax; ++i) {
+    ASSERT_EQ(problem(declare_withdrawal(pool(), id_, "", deadline())), "ok");
+    ASSERT_EQ(problem(close_withdrawal(pool(), current(), deadline())), "ok");
+  }
   EXPECT_EQ(problem(declare_withdrawal(pool(), id_, "", deadline())), "action_refused");
 }
 

@@ -73,17 +73,20 @@ orders::ShippingAddress read_destination(checkout::FieldReader& reader) {
   reader.reject_unknown_fields();
   const orders::Address& to = destination.address;
   if (to.line1.empty() || to.country.empty()) return destination;  // Already rejected.
-  for (const auto& error : validation::check_address({to.line1, to.line2, to.city, to.region, to.postal_code, to.country}))
+  for (const auto& error : validation::check_address(
+           {to.line1, to.line2, to.city, to.region, to.postal_code, to.country}))
     reader.reject(error.pointer.substr(1), std::string(error.code), std::string(error.detail));
   return destination;
 }
 
 fulfilment::RecipientRequest read_recipient_request(checkout::FieldReader& reader) {
   fulfilment::RecipientRequest request;
-  if (auto address = reader.optional_object("shipping_address")) request.destination = read_destination(*address);
+  if (auto address = reader.optional_object("shipping_address"))
+    request.destination = read_destination(*address);
   if (reader.find("email") != nullptr) {
     request.email = checkout::read_email(reader);
-    if (!validation::plausible_email(*request.email)) reader.reject("email", "invalid", "Must be an address such as name@example.com.");
+    if (!validation::plausible_email(*request.email))
+      reader.reject("email", "invalid", "Must be an address such as name@example.com.");
   }
   reader.reject_empty_fields();
   return request;
@@ -121,7 +124,8 @@ int64_t read_order_version(checkout::FieldReader& reader) {
 }
 
 // Reads the order's id from the path and its version from the body. `read` reads the other fields.
-absl::StatusOr<fulfilment::Target> read_target(api::Call& call, const ordering_routes::ReadFields& read) {
+absl::StatusOr<fulfilment::Target> read_target(api::Call& call,
+                                               const ordering_routes::ReadFields& read) {
   fulfilment::Target target;
   BOOKSTORE_ASSIGN_OR_RETURN(target.order_id, order_id_of(call));
   BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
@@ -235,20 +239,24 @@ constexpr api::Route kCorrectTracking{
     .path = "/admin/v1/orders/{id}/shipments/{shipment}/tracking",
     .id = "correctTracking",
     .summary = "Correct a shipment's tracking data",
-    .description = "Replaces the carrier, the tracking number and the link. If that changes anything, the buyer gets the shipment's e-mail again.",
+    .description =
+        "Replaces the carrier, the tracking number and the link. If that changes anything, the "
+        "buyer gets the shipment's e-mail again.",
     .scope = operators::kOrders,
     .audit = "shipment.correct",
     .parameters = {{"id", "OrderId"}, {"shipment", "string"}},
     .body = {"TrackingRequest"},
     .responses = {{200, "The action succeeded.", "FulfilmentResult"}, kWrongState},
-    .problems = {"no_such_order", "no_such_shipment", "order_not_completed", "stale_version", "action_refused"},
+    .problems = {"no_such_order", "no_such_shipment", "order_not_completed", "stale_version",
+                 "action_refused"},
 };
 
 api::Result post_tracking(api::Call& call) {
   fulfilment::ShipmentRequest request;
   const auto read = [&](checkout::FieldReader& reader) { request = read_tracking(reader); };
   BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
-  const auto outcome = fulfilment::correct_tracking(call.pool(), target, call.path("shipment"), request, call.deadline());
+  const auto outcome = fulfilment::correct_tracking(call.pool(), target, call.path("shipment"),
+                                                    request, call.deadline());
   return outcome_response(call, outcome, 200);
 }
 
@@ -257,7 +265,9 @@ constexpr api::Route kVoidShipment{
     .path = "/admin/v1/orders/{id}/shipments/{shipment}/void",
     .id = "voidShipment",
     .summary = "Void a shipment",
-    .description = "Returns the shipment's books to the packing list. Those of a lost parcel are taken from the stock again. The buyer still cannot cancel the order.",
+    .description =
+        "Returns the shipment's books to the packing list. Those of a lost parcel are taken from "
+        "the stock again. The buyer still cannot cancel the order.",
     .scope = operators::kOrders,
     .audit = "shipment.void",
     .parameters = kCorrectTracking.parameters,
@@ -274,7 +284,8 @@ api::Result post_shipment_void(api::Call& call) {
       reader.reject("reason", "unknown", "Must be never_sent or lost.");
   };
   BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
-  const auto outcome = fulfilment::void_shipment(call.pool(), target, call.path("shipment"), reason, call.deadline());
+  const auto outcome = fulfilment::void_shipment(call.pool(), target, call.path("shipment"), reason,
+                                                 call.deadline());
   return outcome_response(call, outcome, 200);
 }
 
@@ -283,7 +294,10 @@ constexpr api::Route kCorrectRecipient{
     .path = "/admin/v1/orders/{id}/recipient",
     .id = "correctRecipient",
     .summary = "Correct the recipient or the e-mail address",
-    .description = "A new destination must have the same tax and delivery price, and copies must be left to ship. A new e-mail address receives the confirmation, and the old one loses access to the order.",
+    .description =
+        "A new destination must have the same tax and delivery price, and copies must be left to "
+        "ship. A new e-mail address receives the confirmation, and the old one loses access to the "
+        "order.",
     .scope = operators::kOrders,
     .audit = "order.correct",
     .parameters = {{"id", "OrderId"}},
@@ -296,7 +310,8 @@ api::Result post_recipient(const CurrentShop& current_shop, api::Call& call) {
   fulfilment::RecipientRequest request;
   const auto read = [&](auto& reader) { request = read_recipient_request(reader); };
   BOOKSTORE_ASSIGN_OR_RETURN(const auto target, read_target(call, read));
-  const auto outcome = fulfilment::correct_recipient(call.pool(), target, request, *current_shop().settings, call.deadline());
+  const auto outcome = fulfilment::correct_recipient(call.pool(), target, request,
+                                                     *current_shop().settings, call.deadline());
   return outcome_response(call, outcome, 200);
 }
 
@@ -322,7 +337,8 @@ constexpr api::Route kCreateRefund{
     .summary = "Refund an order",
     .description =
         "Records a refund and restocks in one transaction. The provider pays it afterwards. An "
-        "open withdrawal is closed once nothing is left to refund. After a lost dispute, a refund of copies has the amount 0.",
+        "open withdrawal is closed once nothing is left to refund. After a lost dispute, a refund "
+        "of copies has the amount 0.",
     .scope = operators::kOrders,
     .audit = "order.refund",
     .parameters =
@@ -474,7 +490,8 @@ absl::StatusOr<fulfilment::Record> read_completed_record(const api::Call& call,
   return ordering_routes::or_no_such_order(std::move(record));
 }
 
-void add_fulfilment_routes(api::Routes& routes, const RefundServices& services, const CurrentShop& current_shop) {
+void add_fulfilment_routes(api::Routes& routes, const RefundServices& services,
+                           const CurrentShop& current_shop) {
   using Kind = fulfilment::RefundAction::Kind;
   routes.add(kGetFulfilment, show_fulfilment);
   routes.add(kCreateShipment, post_shipment);

@@ -69,6 +69,7 @@ class FulfilmentRoutesTest : public ApiTest {
     SyncReply reply;
     reply.add_disputes()->set_dispute_id("dp_1");
     reply.mutable_disputes(0)->set_status(status);
+    reply.mutable_disputes(0)->set_reason("fraudulent");
     provider_reports(contracts::payment::REFUND_STATUS_REQUESTED, reply);
     sql("SELECT orders.request_refund_sync('" + id_ + "')");
   }
@@ -84,6 +85,12 @@ TEST_F(FulfilmentRoutesTest, InvalidRequestNamesItsFieldAndChangesNothing) {
            {"shipments", R"("carrier":"DHL",)" + three, 422, "/lines/0/quantity"},
            {"shipments", R"("carrier":"DHL","lines":[])", 422, "/lines"},
            {"shipments", R"("carrier":"DHL","tracking_url":"javascript:1")", 422, "/tracking_url"},
+           {"shipments/1/tracking", R"("carrier":"A","tracking_url":"x:1")", 422, "/tracking_url"},
+           {"shipments/1/void", R"("reason":"stolen")", 422, "/reason"},
+           {"recipient", R"("email":"ada")", 422, "/email"},
+           {"recipient",
+            R"("shipping_address":{"name":"A","line1":"B 1","city":"C","country":"DE"})", 422,
+            "/shipping_address/postal_code"},
            {"shipments", R"("carrier":"DHL","version":1)", 409, "/version"},
            {"refunds", R"("reason":"r","amount":2599)", 422, "/amount"},
            {"refunds", R"("reason":"r","amount":1,"delivery":true)", 422, "/amount"},

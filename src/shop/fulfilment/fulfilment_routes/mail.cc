@@ -58,7 +58,8 @@ absl::StatusOr<outbox::Mail> Mailer::compose(postgres::Pool& pool, const outbox:
   if (kind == documents::MailKind::kOrderLink) {
     detail = sender.url + "/orders#link=" +
              (link == OrderLink::kValid
-                  ? customer_tokens.issue_link({message.order_id, record.email_version}, pool.clock().wall_ms())
+                  ? customer_tokens.issue_link({message.order_id, record.email_version},
+                                               pool.clock().wall_ms())
                   : "REDACTED");
   }
   auto mail = documents::render_mail(sender, *kind, record, detail);

@@ -44,7 +44,7 @@ http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
   const fulfilment::Balance balance = fulfilment::balance_of(record);
   json::Array shipments, refunds;
   for (const auto& shipment : record.shipments)
- if (!shipment.voided) shipments.push_back(buyer_shipment_json(shipment));
+    if (!shipment.voided) shipments.push_back(buyer_shipment_json(shipment));
   for (const auto& refund : record.refunds) {
     if (refund.amount.gross_minor > 0)
       refunds.push_back(buyer_refund_json(refund, record.order.total.currency));
@@ -56,7 +56,7 @@ http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
                     {"refunds", std::move(refunds)},
                     {"can_withdraw", fulfilment::can_withdraw(record)}};
   if (!record.withdrawals.empty()) {
- const fulfilment::Withdrawal& newest = record.withdrawals.back();
+    const fulfilment::Withdrawal& newest = record.withdrawals.back();
     body["withdrawal"] = {{"declared_at", base::format_rfc3339(newest.declared_at_ms)},
                           {"note", newest.note}};
   }
@@ -123,7 +123,7 @@ constexpr api::Route kDeclareWithdrawal{
     .description =
         "Declares the buyer's withdrawal after a shipment. The shop acknowledges it by e-mail, and "
         "an operator decides on the refund. A repeat with the same note changes nothing until "
- "the shop has acted. An order can have 20 withdrawals.",
+        "the shop has acted. An order can have 20 withdrawals.",
     .caller = api::Caller::kCustomer,
     .limit = api::Limit::kOrder,
     .dispatch = api::Dispatch::kPurchase,

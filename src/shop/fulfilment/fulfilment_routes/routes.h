@@ -15,7 +15,8 @@ namespace bookstore::fulfilment_routes {
 using CurrentShop = std::function<documents::Shop()>;
 
 // Adds the operators' routes for shipments, corrections, refunds and withdrawals.
-void add_fulfilment_routes(api::Routes& routes, const RefundServices& services, const CurrentShop& current_shop);
+void add_fulfilment_routes(api::Routes& routes, const RefundServices& services,
+                           const CurrentShop& current_shop);
 // Adds the route that simulates a refund or dispute event at the sandbox provider.
 void add_sandbox_route(api::Routes& routes, rpc::Client& payment, shop::PaymentProvider provider);
 // Adds the read-only routes of the owner's day: the tasks, the orders to pack, pick lists, packing

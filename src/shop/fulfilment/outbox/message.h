@@ -26,11 +26,28 @@ constexpr size_t channel_of(int64_t destination_id) {
 inline constexpr auto kMessageStatuses =
     std::to_array<std::string_view>({"pending", "delivered", "failed", "kept"});
 
-inline constexpr auto kChangeTypes = std::to_array<std::string_view>(
-    {"order.completed", "order.failed", "order.canceled", "order.rejected", "order.in_review",
-     "order.needs_attention", "order.canceled_after_payment", "order.recipient_changed", "order.email_changed", "shipment.created", "shipment.updated", "shipment.voided", "refund.created",
-     "refund.succeeded", "refund.failed", "refund.unknown", "refund.paid_outside",
-     "withdrawal.declared", "withdrawal.closed", "dispute.opened", "dispute.closed"});
+inline constexpr auto kChangeTypes =
+    std::to_array<std::string_view>({"order.completed",
+                                     "order.failed",
+                                     "order.canceled",
+                                     "order.rejected",
+                                     "order.in_review",
+                                     "order.needs_attention",
+                                     "order.canceled_after_payment",
+                                     "order.recipient_changed",
+                                     "order.email_changed",
+                                     "shipment.created",
+                                     "shipment.updated",
+                                     "shipment.voided",
+                                     "refund.created",
+                                     "refund.succeeded",
+                                     "refund.failed",
+                                     "refund.unknown",
+                                     "refund.paid_outside",
+                                     "withdrawal.declared",
+                                     "withdrawal.closed",
+                                     "dispute.opened",
+                                     "dispute.closed"});
 
 // One e-mail, or one change for one webhook endpoint.
 struct Message {

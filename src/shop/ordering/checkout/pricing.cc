@@ -116,8 +116,8 @@ std::optional<PricingError> apply_rules(const CartRequest& request,
   if (!request.voucher.empty())
     cart.voucher = rules.voucher.value_or(shop::Voucher{.disabled = true});
   for (const orders::Line& line : priced.lines) {
-    cart.lines.push_back(
-        {line.book_id, prices.at(line.book_id).binding, line.unit_price_minor, line.quantity, /*used=*/line.condition != "new"});
+    cart.lines.push_back({line.book_id, prices.at(line.book_id).binding, line.unit_price_minor,
+                          line.quantity, /*used=*/line.condition != "new"});
   }
   auto result = shop::price_cart(rules.settings, rules.provider, cart, rules.now_ms);
   if (const auto* refusal = std::get_if<shop::Refusal>(&result))

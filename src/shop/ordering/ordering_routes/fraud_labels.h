@@ -22,8 +22,8 @@ absl::Status record_review_label(rpc::Client& fraud, const api::Call& call,
                                  const ids::OrderId& order_id, bool is_fraud,
                                  const std::string& by);
 
-// Labels a disputed order as a chargeback, unless it already has a fraud label. If `fraud_claimed` is
-// false, withdraws a label that this function has stored. Idempotent. Blocks.
+// Labels a disputed order as a chargeback, unless it already has a fraud label. If `fraud_claimed`
+// is false, withdraws a label that this function has stored. Idempotent. Blocks.
 absl::Status update_dispute_label(rpc::Client& fraud, postgres::Pool& pool,
                                   const ids::OrderId& order_id, bool fraud_claimed);
 

@@ -24,9 +24,9 @@ class OrderLinkTest : public BuyerTest {
     return count_rows("orders.message WHERE kind = 'order_link' AND order_id = '" + purchase.id +
                       "'");
   }
-  std::string link_of(const Purchase& purchase) {
-    return "Bearer " +
-           platform_->backends.customer_tokens.issue_link({purchase.id}, clock_.wall_ms());
+  std::string link_of(const Purchase& purchase, int64_t email_version = 0) {
+    return "Bearer " + platform_->backends.customer_tokens.issue_link(
+                           {{purchase.id}, email_version}, clock_.wall_ms());
   }
   http::Response list_with(const std::string& authorization) {
     return get("/v1/customers/me/orders", {{"Authorization", authorization}});
@@ -43,6 +43,20 @@ TEST_F(OrderLinkTest, ResponseIsEqualForCustomerAndStrangerButOnlyCustomerGetsMa
   EXPECT_EQ(stranger.status, 202);
   EXPECT_EQ(customer.status, 202);
   EXPECT_EQ(customer.body, stranger.body);
+}
+
+// The link would otherwise open all orders of the new address.
+TEST_F(OrderLinkTest, CorrectionOfTheAddressRevokesEarlierLinks) {
+  const json::Object correction{
+      {"version", json::parse(get("/v1/orders/" + ada_.id).body)->at("version")},
+      {"email", "bob@example.org"}};
+  EXPECT_EQ(list_with(link_of(ada_)).status, 200);
+  ASSERT_EQ(send("POST", "/admin/v1/orders/" + ada_.id + "/recipient",
+                 {{"Authorization", operator_bearer()}}, json::write(correction))
+                .status,
+            200);
+  EXPECT_EQ(list_with(link_of(ada_)).status, 401);
+  EXPECT_EQ(list_with(link_of(ada_, 1)).status, 200);
 }
 
 TEST_F(OrderLinkTest, ResponseDoesNotWaitForLookup) {

@@ -48,7 +48,8 @@ absl::StatusOr<orders::LinkAccess> require_link_access(const api::Call& call,
   BOOKSTORE_ASSIGN_OR_RETURN(
       auto access,
       orders::find_link_access(call.pool(), shopper.linked_order.id, requested, call.deadline()));
-  if (!access || access->email_version != shopper.linked_order.email_version) return api::problem("customer_token_invalid");
+  if (!access || access->email_version != shopper.linked_order.email_version)
+    return api::problem("customer_token_invalid");
   return *std::move(access);
 }
 

@@ -153,7 +153,7 @@ json::Object voucher_json(const shop::StoredVoucher& stored, base::WallMs now_ms
                       {"code", voucher.code},
                       {"status", voucher_status(voucher, now_ms)},
                       {"used_only", voucher.used_only},
-{"disabled", voucher.disabled},
+                      {"disabled", voucher.disabled},
                       {"uses", voucher.uses},
                       {"created_at", base::format_rfc3339(stored.created_at_ms)}};
   const auto add_money = [&](std::string_view name, int64_t minor) {

@@ -35,7 +35,7 @@ const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "event.compressed event.host event.order_id "
     "forced_breakers.mode forced_breakers.reason forced_breakers.set_by forced_breakers.target "
     "forced_breakers.traffic_class idempotency_key.key_hash idempotency_key.order_id "
-    "key_check.value "
+    "key_check.value shipment.voided "
     "lost_order.cause lost_order.currency lost_order.items lost_order.key_hash "
     "lost_order.order_id lost_order.source order_line.book_id order_line.condition "
     "order_line.order_id "

@@ -247,7 +247,8 @@ class RefundAuditTest : public AuditTest {
         "INSERT INTO orders.refund SELECT 'ref_1', order_id, '', 470, 'succeeded', '', '{try_1}', "
         "ARRAY[''] FROM orders.orders;"
         "INSERT INTO orders.refund_part VALUES ('ref_1', 'emma', 1, 0, 1, 470, 0, 0, 0);"
-        "SELECT inventory.restock('ref_1', '{emma}', '{1}')");
+        "SELECT inventory.adjust_stock('shipment', 'shp_1', '{emma}', '{-1}', '{-1}');"
+        "SELECT inventory.adjust_stock('refund', 'ref_1', '{emma}', '{0}', '{-1}')");
     refund_at_provider("re_1", "try_1");
   }
   void change(const std::string& statements) {
@@ -281,17 +282,19 @@ TEST_F(RefundAuditTest, DetectsAmountsThatDifferFromTheirPartsOrExceedThePayment
 }
 
 TEST_F(RefundAuditTest, DetectsWrongCopiesStatusAndRestock) {
-  EXPECT_EQ(violations_after("UPDATE orders.shipment SET quantities = '{2}'"), "copies");
+  EXPECT_EQ(violations_after("UPDATE orders.shipment SET quantities = '{2}'"), "copies fulfilled");
   EXPECT_EQ(violations_after("UPDATE orders.shipment SET quantities = '{1}';"
                              "UPDATE orders.refund_part SET returned = 2"),
             "copies");
   EXPECT_EQ(violations_after("UPDATE orders.refund_part SET unshipped = 0, returned = 1"),
-            "fulfilment");
+            "fulfilled fulfilment");
+  change("UPDATE inventory.stock SET fulfilled = 1");
   EXPECT_EQ(violations_after("UPDATE orders.orders SET fulfilment = 'partly_shipped'"), "");
   EXPECT_EQ(violations_after("UPDATE orders.refund_part SET restocked = 0"), "restocked");
-  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET restocked = 1;"
-                             "SELECT inventory.restock('ref_2', '{emma}', '{1}')"),
-            "restocked");
+  EXPECT_EQ(
+      violations_after("UPDATE orders.refund_part SET restocked = 1;"
+                       "SELECT inventory.adjust_stock('refund', 'ref_2', '{emma}', '{1}', '{0}')"),
+      "restocked");
 }
 
 TEST_F(RefundAuditTest, DetectsMissingWrongDoubledAndForeignRefundsAtTheProvider) {

@@ -96,7 +96,8 @@ void print_effects(const json::Value& report, const ImportOptions& options,
   };
   const std::string removed = options.dry_run ? "would be removed" : "removed from sale";
   print_count(field_number(report, "/recounted"), "book", "books",
-              " recounted, adjusted for shipments and returns since " + terminal::format_local_time(counted_at_ms) +
+              " recounted, adjusted for shipments and returns since " +
+                  terminal::format_local_time(counted_at_ms) +
                   (options.counted_at.empty() ? ", when the file was written (--counted-at)" : ""));
   print_count(field_number(report, "/counted_since"), "book keeps its", "books keep their",
               " newer stock count (use --recount to override)");

@@ -17,7 +17,8 @@ postgres::Statement export_page_statement() {
   static const std::string sql =
       "SELECT " + std::string(Store::read_columns()) +
       ", (SELECT url FROM catalogue.cover c WHERE c.book_id = b.book_id) AS exported_url, "
-      " coalesce((SELECT on_hand FROM inventory.published_counts s WHERE s.book_id = b.book_id), 0) "
+      " coalesce((SELECT on_hand FROM inventory.published_counts s WHERE s.book_id = b.book_id), "
+      "0) "
       " AS exported_stock "
       "FROM catalogue.book b WHERE b.book_id > $1 ORDER BY b.book_id LIMIT 500";
   return {sql};

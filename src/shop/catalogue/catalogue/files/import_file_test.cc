@@ -76,6 +76,14 @@ class ImportTest : public testing::Test {
     return query_int("SELECT count(*) AS n FROM inventory.published_audit");
   }
 
+  // Sells and ships `quantity` copies of book "a".
+  void ship(int64_t quantity) {
+    const std::string order_id = reserve(quantity), change = std::to_string(-quantity);
+    sell(order_id);
+    query_int("SELECT 0 AS n FROM inventory.adjust_stock('shipment', '" + order_id +
+              "', '{a}', '{" + change + "}', '{" + change + "}')");
+  }
+
   // Reserves `quantity` copies of book "a", as the executor's prepare does. Returns the order id.
   std::string reserve(int64_t quantity) {
     const std::string order = ids::make_order_id(database_->clock(), random_).value;
@@ -125,7 +133,7 @@ TEST_F(ImportTest, ImportsBooksWithStockAndIsIdempotent) {
 TEST_F(ImportTest, AppliesNewCountsAndIgnoresRepeatedOrOutdatedOnes) {
   load(kHeader + row("a", 940, 7));
   const base::WallMs before_the_sale = now();
-  sell(reserve(2));
+  ship(2);
   const base::WallMs after_the_sale = now();
   EXPECT_EQ(free(), 5);
 
@@ -216,12 +224,23 @@ TEST_F(ImportTest, ImportRestoresRemovedBook) {
 
 TEST_F(ImportTest, RecountOptionAppliesRepeatedCount) {
   load(kHeader + row("a", 940, 7));
-  sell(reserve(3));
+  ship(3);
   EXPECT_EQ(
       load(kHeader + row("a", 940, 7), {.counted_at_ms = now(), .recount = true}).recounts.count,
       1u);
   EXPECT_EQ(free(), 7);
   EXPECT_EQ(audit_violations(), 0);
+}
+
+TEST_F(ImportTest, RepeatedCountRemovesAReturnedCopyOnlyIfItIsLaterThanTheReturn) {
+  const std::string file = kHeader + row("a", 940, 7);
+  const base::WallMs counted_at_ms = now();
+  load(file, {.counted_at_ms = counted_at_ms});
+  query_int("SELECT 0 AS n FROM inventory.adjust_stock('refund', 'ref_1', '{a}', '{1}', '{0}')");
+  load(file, {.counted_at_ms = counted_at_ms});
+  EXPECT_EQ(free(), 8);
+  load(file, {.counted_at_ms = now()});
+  EXPECT_EQ(free(), 7) << "the till has sold the returned copy";
 }
 
 TEST_F(ImportTest, CountIncludesReservedCopies) {

@@ -179,9 +179,12 @@ TEST_F(CatalogueFiles, ReportListsAreBoundedAndCountsAreExact) {
 TEST_F(CatalogueFiles, ImportOfOldExportRestoresNoSoldCopiesButAppliesEditedStock) {
   const auto sell_one = [] { query("UPDATE inventory.stock SET sold = sold + 1"); };
   load("id,title,price,stock\na,Kites,10,778\n");
+  const auto ship_one = [] { query("UPDATE inventory.stock SET fulfilled = fulfilled + 1"); };
   sell_one();
-  std::string file = exported();
+  ship_one();
   sell_one();
+  std::string file = exported();  // Has 777 on hand, of which 776 are available.
+  ship_one();
   EXPECT_EQ(load(file).unchanged, 1);
   EXPECT_THAT(offers(), ElementsAre("a 1000 776"));
   load(file.replace(file.find("777"), 3, "12"));

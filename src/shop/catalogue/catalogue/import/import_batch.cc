@@ -27,7 +27,8 @@ constexpr postgres::Statement kStoredCounts{
     "FROM inventory.published_counts WHERE book_id = ANY($1::text[])"};
 
 constexpr postgres::Statement kImportStock{
-    "SELECT book_id, free_before, greatest(free_after, 0) AS free_after FROM inventory.import_stock("
+    "SELECT book_id, free_before, greatest(free_after, 0) AS free_after FROM "
+    "inventory.import_stock("
     " $1::text[], $2::bigint[], to_timestamp($3::bigint / 1000.0), $4::boolean)"};
 constexpr int64_t kNoCount = -1;
 
@@ -276,7 +277,8 @@ class ImportBatch {
         transaction_.query(kImportStock, {ids, counts, options_.counted_at_ms, options_.recount}));
     return postgres::read_each(counted, [&](const postgres::Row& row) {
       if (const auto before = row.maybe_int64("free_before")) {
-        report_.recounts.add({row.text("book_id"), std::max<int64_t>(*before, 0), row.int64("free_after")});
+        report_.recounts.add(
+            {row.text("book_id"), std::max<int64_t>(*before, 0), row.int64("free_after")});
       }
     });
   }

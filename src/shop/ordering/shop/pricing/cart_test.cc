@@ -328,6 +328,14 @@ TEST_F(CartPricing, ExcludedBookCountsTowardsMinimumButIsNotDiscounted) {
   EXPECT_EQ(priced().breakdown.lines[1].discount_minor, 500);
 }
 
+TEST_F(CartPricing, VoucherForUsedCopiesDiscountsNoNewCopy) {
+  amount_off(800).used_only = true;
+  EXPECT_EQ(refusal(), Refusal::kVoucherNotApplicable);
+  cart_.lines[1].used = true;
+  EXPECT_EQ(priced().breakdown.lines[0].discount_minor, 0);
+  EXPECT_EQ(priced().breakdown.lines[1].discount_minor, 500);
+}
+
 // Source: github.com/medusajs/medusa/issues/5584
 TEST_F(CartPricing, TotalOfZeroOrBelowProviderMinimumIsRefused) {
   settings_.zones[0].methods[1].prices["EUR"] = {0};

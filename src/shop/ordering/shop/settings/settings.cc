@@ -73,17 +73,20 @@ std::optional<int32_t> tax_rate_for(const Settings& settings, const Zone& zone,
   return best == nullptr ? std::nullopt : std::optional(best->rate_basis_points);
 }
 
-bool have_same_charges(const Settings& settings, const Destination& first, const Destination& second, base::WallMs now_ms) {
+bool have_same_charges(const Settings& settings, const Destination& first,
+                       const Destination& second, base::WallMs now_ms) {
   if (first.country == second.country && first.region == second.region) return true;
   const Zone* zone = zone_for(settings, first.country);
   if (zone == nullptr || zone != zone_for(settings, second.country)) return false;
-  if (zone->tax_country == TaxCountry::kDestination && first.country != second.country) return false;
+  if (zone->tax_country == TaxCountry::kDestination && first.country != second.country)
+    return false;
   const auto has_same_rate = [&](std::string_view binding) {
-    return tax_rate_for(settings, *zone, first, binding, now_ms) == tax_rate_for(settings, *zone, second, binding, now_ms);
+    return tax_rate_for(settings, *zone, first, binding, now_ms) ==
+           tax_rate_for(settings, *zone, second, binding, now_ms);
   };
   return has_same_rate("") && std::ranges::all_of(settings.tax_rates, [&](const TaxRate& rate) {
-    return std::ranges::all_of(rate.bindings, has_same_rate);
-  });
+           return std::ranges::all_of(rate.bindings, has_same_rate);
+         });
 }
 
 }  // namespace bookstore::shop

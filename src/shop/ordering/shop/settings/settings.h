@@ -68,8 +68,8 @@ inline constexpr auto kLegalPageIds =
     std::to_array<std::string_view>({"imprint", "terms", "privacy", "returns"});
 
 struct LegalText {
-  std::string language;  // ISO 639
-  std::string html;      // Has no scripts, so it can be inserted into a page as it is.
+  std::string language;       // ISO 639
+  std::string html;           // Has no scripts, so it can be inserted into a page as it is.
   std::string markdown = {};  // As the owner wrote it.
 };
 
@@ -111,7 +111,8 @@ std::optional<int32_t> tax_rate_for(const Settings& settings, const Zone& zone,
                                     base::WallMs now_ms);
 
 // Returns true if every cart has the same delivery price, tax and tax country at both destinations.
-bool have_same_charges(const Settings& settings, const Destination& first, const Destination& second, base::WallMs now_ms);
+bool have_same_charges(const Settings& settings, const Destination& first,
+                       const Destination& second, base::WallMs now_ms);
 
 // The settings that a process currently uses. A request calls current() once, so that a reload
 // cannot change its prices halfway. Thread-safe.

@@ -20,6 +20,19 @@ TEST(Settings, ListedCountryOrCurrencyWinsOverTheWildcard) {
   EXPECT_EQ(delivery_price(method, "USD")->price_minor, 500);
 }
 
+TEST(Settings, ChargesAreTheSameOnlyWithEqualZoneTaxCountryAndRates) {
+  const Settings settings{.seller = {.country = "DE"},
+                          .zones = {{"home", {"DE", "AT"}, TaxCountry::kSeller}, {"world", {"*"}}},
+                          .tax_rates = {{"*", "", {}, 0}, {"US", "NY", {"audio"}, 400}},
+                          .region_codes = {{"US", {{"ny", "NY"}, {"nj", "NJ"}, {"pa", "PA"}}}}};
+  EXPECT_TRUE(have_same_charges(settings, {"DE"}, {"AT"}, 0));
+  EXPECT_TRUE(have_same_charges(settings, {"US", "NJ"}, {"US", "PA"}, 0));
+  EXPECT_FALSE(have_same_charges(settings, {"DE"}, {"FR"}, 0));
+  EXPECT_FALSE(have_same_charges(settings, {"FR"}, {"IT"}, 0));
+  EXPECT_FALSE(have_same_charges(settings, {"US", "NJ"}, {"US", "NY"}, 0));
+  EXPECT_FALSE(have_same_charges(settings, {"US", "NJ"}, {"US", "Nu York"}, 0));
+}
+
 TEST(Settings, MostSpecificValidTaxRateWinsInAnyOrderOfTheRates) {
   Settings settings{.seller = {.country = "DE"},
                     .tax_rates = {{"*", "", {}, 1, 50},

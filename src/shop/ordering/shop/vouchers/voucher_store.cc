@@ -76,8 +76,8 @@ std::vector<postgres::Param> voucher_params(const Voucher& voucher, postgres::Pa
                                             postgres::Param eleventh) {
   return {voucher.currency,          voucher.amount_minor,  voucher.percentage_basis_points,
           voucher.minimum_minor,     voucher.expires_at_ms, voucher.uses_max,
-          voucher.excluded_book_ids, voucher.used_only, voucher.disabled,      std::move(tenth),
-          std::move(eleventh)};
+          voucher.excluded_book_ids, voucher.used_only,     voucher.disabled,
+          std::move(tenth),          std::move(eleventh)};
 }
 
 }  // namespace

@@ -6,7 +6,8 @@ CREATE SCHEMA inventory;
 -- are, and on_hand is negative if more were shipped than counted. Pages and exports show 0 instead.
 CREATE TABLE inventory.stock (
   book_id    text   COLLATE "C" PRIMARY KEY,       -- rows are locked in this order (P4)
-  listed     bigint NOT NULL CHECK (listed >= 0),  -- the quantity of the last count
+  listed     bigint NOT NULL CHECK (listed >= 0),  -- the quantity in the last file that had one
+  last_count bigint NOT NULL DEFAULT 0,            -- imported or typed
   initial    bigint NOT NULL,                      -- the sum of the book's adjustments
   held       bigint NOT NULL DEFAULT 0 CHECK (held >= 0),
   sold       bigint NOT NULL DEFAULT 0 CHECK (sold >= 0),
@@ -104,10 +105,12 @@ $$;
 
 -- Applies stock counts in the caller's transaction. Calls must not overlap. `numbers` are the copies
 -- on hand at `counted_at`, or -1 for a book that was not counted. Unless `recount` is set, a number
--- equal to the last count can only lower the stock, so that importing a file again does not restore
--- shipped copies. Returns the counted and the new books; free_before is NULL for a new one.
+-- equal to `listed` can only lower the stock, so that importing a file again does not restore shipped
+-- copies. A `typed` count keeps `listed`, and thus that protection.
+-- Returns the counted and the new books; free_before is NULL for a new one.
 CREATE FUNCTION inventory.import_stock(
-  book_ids text[], numbers bigint[], counted_at timestamptz DEFAULT NULL, recount boolean DEFAULT false)
+  book_ids text[], numbers bigint[], counted_at timestamptz DEFAULT NULL, recount boolean DEFAULT false,
+  typed boolean DEFAULT false)
 RETURNS TABLE (book_id text, free_before bigint, free_after bigint)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -132,11 +135,12 @@ BEGIN
     WHERE s.book_id IS NULL
        OR (i.number >= 0 AND (recount OR i.number <> s.listed OR present.on_hand < s.on_hand))),
   stored AS (
-    INSERT INTO inventory.stock AS stock (book_id, listed, initial, counted_at)
-    SELECT c.book_id, c.copies, c.initial + c.change, c.at
+    INSERT INTO inventory.stock AS stock (book_id, listed, last_count, initial, counted_at)
+    SELECT c.book_id, c.copies, c.copies, c.initial + c.change, c.at
     FROM counted c ORDER BY c.book_id COLLATE "C"
     ON CONFLICT (book_id) DO UPDATE
-      SET listed = excluded.listed, initial = excluded.initial, counted_at = excluded.counted_at
+      SET listed = CASE WHEN typed THEN stock.listed ELSE excluded.listed END,
+          last_count = excluded.last_count, initial = excluded.initial, counted_at = excluded.counted_at
     RETURNING stock.book_id, stock.free),
   noted AS (
     INSERT INTO inventory.adjustment (book_id, cause, copies, occurred_at, change, free_after)
@@ -183,7 +187,7 @@ CREATE VIEW inventory.published_stock AS
   SELECT book_id, free FROM inventory.stock;
 CREATE VIEW inventory.published_counts AS
   SELECT book_id, greatest(on_hand, 0) AS on_hand, committed, greatest(free, 0) AS available, listed,
-         counted_at
+         last_count, counted_at
   FROM inventory.stock;
 CREATE VIEW inventory.published_shortfalls AS
   SELECT book_id, on_hand, committed FROM inventory.published_counts

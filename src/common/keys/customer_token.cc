@@ -65,17 +65,17 @@ std::optional<std::string> CustomerTokens::verify(std::string_view token,
 
 std::string CustomerTokens::issue_link(const LinkedOrder& link, base::WallMs since_ms) const {
   return sign_subject(platform_key_, kLinkPurpose,
-                      link.id.value + "-" + std::to_string(link.email_version),
+                      link.id.value + "_" + std::to_string(link.email_version),
                       since_ms + kOrderLinkLifetimeMs);
 }
 
 std::optional<LinkedOrder> CustomerTokens::verify_link(std::string_view token,
                                                        base::WallMs now_ms) const {
   const std::string_view subject = verified_subject(platform_key_, kLinkPurpose, token, now_ms);
-  const size_t dash = subject.find('-');
-  const auto order_id = ids::parse_order_id(subject.substr(0, dash));
+  const size_t separator = subject.rfind('_');
+  const auto order_id = ids::parse_order_id(subject.substr(0, separator));
   if (!order_id) return std::nullopt;
-  return LinkedOrder{*order_id, parse_positive(subject.substr(dash + 1)).value_or(0)};
+  return LinkedOrder{*order_id, parse_positive(subject.substr(separator + 1)).value_or(0)};
 }
 
 }  // namespace bookstore::keys

@@ -289,6 +289,13 @@ TEST_F(CliTest, ClusterStatusAndWhyReadTheAdminApiAtASubPath) {
   EXPECT_EQ(run({"cluster"}), kExitUnavailable);
 }
 
+TEST_F(CliTest, ImportRefusesAFileThatIsDatedInTheFuture) {
+  std::filesystem::last_write_time(
+      token_file_, std::filesystem::last_write_time(token_file_) + std::chrono::hours(1));
+  EXPECT_EQ(run({"import", token_file_.c_str()}), kExitUsage);
+  EXPECT_TRUE(sent_.empty());
+}
+
 TEST_F(CliTest, ImportWithUrlUploadsTheFileAndReportsRejectedLines) {
   url_ += "/shop";
   post_.body = R"({"inserted":2,"changed":0,"unchanged":0,"refused":1,

@@ -4,6 +4,7 @@ import concurrent.futures
 import dataclasses
 import os
 import random
+import threading
 import time
 
 from fulfilment.fulfilment_client import TIMEOUT_SECONDS, Order, admin, buy, call, expect, running_shop
@@ -12,6 +13,7 @@ from security.shop_client import admin_token, request, sql, wait_for
 SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", 5000))
 SLICE_SEQUENCES = 100
 CONCURRENT_SEQUENCES = 8
+IMPORT_LOCK = threading.Lock()  # The shop runs one import at a time.
 SHELF_STEPS = {"sell": 2, "till_sale": 3, "delivery": 1, "count_for_later": 3, "import_late": 3, "import_again": 1}
 ORDER_STEPS = {"ship": 6, "void": 5, "cancel": 1, "withdraw": 2, "refund_copy": 2, "refund_money": 1, "dispute": 1}
 
@@ -24,12 +26,14 @@ class Purchase:
     parcels: dict = dataclasses.field(default_factory=dict)  # shipment id: (copies, fate)
     has_shipment: bool = False
     has_money: bool = True
+    has_withdrawn: bool = False
     dispute: str = ""
 
 
 def import_file(shop, text, query=""):
-    return expect(200, request(shop, "POST", f"/admin/v1/catalogue/import?{query}", text,
-                               {"Content-Type": "text/csv"}, admin_token(shop)))
+    with IMPORT_LOCK:
+        return expect(200, request(shop, "POST", f"/admin/v1/catalogue/import?{query}", text,
+                                   {"Content-Type": "text/csv"}, admin_token(shop)))
 
 
 def moment_ms():
@@ -47,7 +51,7 @@ class Shelf:
         self.shop, self.book, self.random = shop, f"shelf_{number}", random.Random(f"{seed}/{number}")
         self.copies = self.random.randint(1, 5)  # In the building.
         self.purchases, self.history = [], []
-        self.late_count = self.last_count = None  # (copies, time)
+        self.late_count = self.last_file = None  # (copies, time)
         self.shop_has_count = True
 
     @property
@@ -80,17 +84,17 @@ class Shelf:
     def check(self):
         # Until it is voided, the shop cannot know that a recorded parcel is still in the building.
         if self.shop_has_count and not self.in_unsent_parcels:
-            assert self.offered() == max(self.copies - self.promised, 0)
+            assert self.offered() == max(self.copies - self.promised, 0), f"{self.copies} on hand"
 
     def count(self, copies, at_ms, recount=False):
         report = import_file(self.shop, f"id,stock\n{self.book},{copies}\n",
                              f"counted_at_ms={at_ms}&recount={str(recount).lower()}")
-        self.last_count = copies, at_ms
+        self.last_file = copies, at_ms
         return report
 
     def import_new_count(self, copies, at_ms):
         """An unchanged quantity needs `recount` to add copies, as docs/catalogue.md says."""
-        self.count(copies, at_ms, recount=copies == self.last_count[0])
+        self.count(copies, at_ms, recount=copies == self.last_file[0])
         self.shop_has_count = True
 
     # Each step returns True if it took place.
@@ -114,7 +118,7 @@ class Shelf:
         self.copies += self.random.randint(1, 3)
         book = expect(200, admin(self.shop, "GET", f"/books/{self.book}"))
         expect(200, admin(self.shop, "PUT", f"/books/{self.book}", book | {"stock": self.copies}))
-        self.last_count, self.shop_has_count = (self.copies, moment_ms()), True
+        self.shop_has_count = True
         return True
 
     def count_for_later(self):
@@ -126,15 +130,15 @@ class Shelf:
         if not self.late_count:
             return False
         if self.shop_has_count:  # The file is outdated or already imported.
-            newest = self.last_count
+            newest = self.last_file
             self.count(*self.late_count)
-            self.last_count = newest
+            self.last_file = newest
         else:
             self.import_new_count(*self.late_count)
         return True
 
     def import_again(self):
-        assert self.count(*self.last_count)["recounted"] == 0
+        assert self.count(*self.last_file)["recounted"] == 0
         return True
 
     def ship(self, purchase):
@@ -144,7 +148,7 @@ class Shelf:
         copies, fate = self.random.randint(1, most), self.random.choice(["delivered", "lost", "never_sent"])
         response = purchase.order.change(f"/orders/{purchase.order.id}/shipments", carrier="DHL",
                                          lines=[{"book_id": self.book, "quantity": copies}])
-        if not purchase.has_money or purchase.dispute in ("open", "lost"):
+        if not purchase.has_money or purchase.has_withdrawn or purchase.dispute in ("open", "lost"):
             return expect(409, response)
         shipment_id = expect(201, response)["id"]
         purchase.to_ship, purchase.has_shipment = purchase.to_ship - copies, True
@@ -172,6 +176,7 @@ class Shelf:
     def withdraw(self, purchase):
         if purchase.with_buyer:
             expect(200, purchase.order.as_buyer("POST", "/withdrawal", {}))
+            purchase.has_withdrawn = True
             return self.refund_copy(purchase)
 
     def refund_copy(self, purchase):
@@ -214,7 +219,7 @@ class Shelf:
         while self.void(purchase):
             pass
         before = order.fulfilment()
-        if any(withdrawal["open"] for withdrawal in before["withdrawals"]):
+        if purchase.has_withdrawn and any(withdrawal["open"] for withdrawal in before["withdrawals"]):
             expect(200, order.change(f"/orders/{order.id}/withdrawal/close"))
         if purchase.to_ship:
             order.refund(lines=[{"book_id": self.book, "quantity": purchase.to_ship, "restock": True}])
@@ -229,7 +234,7 @@ def test_shop_offers_exactly_the_copies_that_are_present_and_not_promised(pytest
         import_file(shop, "id,title,price,currency,stock\n" + "".join(
             f"{shelf.book},Kites,9.40,EUR,{shelf.copies}\n" for shelf in shelves), f"counted_at_ms={counted_at_ms}")
         for shelf in shelves:
-            shelf.last_count = shelf.copies, counted_at_ms
+            shelf.last_file = shelf.copies, counted_at_ms
         with concurrent.futures.ThreadPoolExecutor(CONCURRENT_SEQUENCES) as threads:
             list(threads.map(Shelf.play, shelves))
 

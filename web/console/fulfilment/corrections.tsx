@@ -35,14 +35,14 @@ function CorrectionForm({ fulfilment, report, onClose, name, path, labels, initi
     </>}>
       <p>{note}</p>
       <div className="book-fields">{Object.entries(labels).map(([field, label]) => (
-        <Field key={field} label={label} value={texts[field]} error={errorOf(field)} onChange={(text) => setTexts({ ...texts, [field]: text })} />
+        <Field key={field} label={label} wide value={texts[field]} error={errorOf(field)} onChange={(text) => setTexts({ ...texts, [field]: text })} />
       ))}</div>
     </SubmissionForm>
   );
 }
 
 export const TrackingForm = ({ shipment: { id, carrier, tracking_number, tracking_url }, ...props }: FormProps & { shipment: Shipment }) => (
-  <CorrectionForm {...props} name="Tracking" path={`shipments/${id}/tracking`} note="The customer gets the shipment’s e-mail again."
+  <CorrectionForm {...props} name="Tracking" path={`shipments/${id}/tracking`} note="The customer gets the new details by e-mail."
     labels={{ carrier: 'Carrier', tracking_number: 'Tracking number', tracking_url: 'Tracking link' }} initial={{ carrier, tracking_number, tracking_url }} />
 );
 

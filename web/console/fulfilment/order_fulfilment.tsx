@@ -40,7 +40,7 @@ function Withdrawals(props: ActionProps) {
       {withdrawals.map(({ declared_at, note }, i) => (
         <p key={i}>The customer withdrew from the purchase on {date(declared_at)}.{note && <> Their note: “<bdi>{note}</bdi>”</>}</p>
       ))}
-      <p>{open ? 'A refund of everything closes the withdrawal. If the customer keeps some books, refund the others and then close it.' : 'The withdrawal is closed.'}</p>
+      <p>{open ? 'A refund of everything closes the withdrawal. If the customer keeps a part, refund the rest and then close it.' : 'The withdrawal is closed.'}</p>
       {open && <ActionButtons {...props} actions={[close]} />}
     </div>
   );
@@ -85,7 +85,7 @@ const Shipments = (props: ActionProps) => props.fulfilment.shipments.length > 0 
 
 const hasCopiesToShip = ({ lines }: Fulfilment) => lines.some(({ to_ship }) => to_ship > 0);
 const isDisputed = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status === 'open' || status === 'lost');
-const canShip = (fulfilment: Fulfilment) => hasCopiesToShip(fulfilment) && fulfilment.refundable.minor > 0
+const canShip = (fulfilment: Fulfilment) => hasCopiesToShip(fulfilment) && fulfilment.refundable.minor > 0 && !hasOpenWithdrawal(fulfilment)
   && fulfilment.disputes.every(({ status, reason }) => status === 'won' || (status === 'inquiry' && reason !== 'fraudulent'));
 
 // After a lost dispute, a refund of copies moves no money.
@@ -126,7 +126,7 @@ function Forms({ fulfilment, report, order }: ActionProps & { order: Order }) {
   </>;
 }
 
-const hasPackingSlip = (fulfilment: Fulfilment) => canShip(fulfilment) && fulfilment.unmatched_refunds.length === 0 && !hasOpenWithdrawal(fulfilment);
+const hasPackingSlip = (fulfilment: Fulfilment) => canShip(fulfilment) && fulfilment.unmatched_refunds.length === 0;
 
 export function OrderFulfilment({ order, reloadOrder }: { order: Order; reloadOrder: () => void }) {
   const orderId = order.id;

@@ -39,6 +39,7 @@ absl::StatusOr<EditResult> write_edit(postgres::Transaction& transaction, BookRo
   for (const std::string_view name : kNames<Field>) row.replaced.insert(*from_name<Field>(name));
   ImportOptions options;
   options.recount = true;
+  options.typed = true;
   BOOKSTORE_RETURN_IF_ERROR(import_rows(transaction, {&row, 1}, options).status());
   if (row.cover_url.empty())
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kClearCover, {id}).status());

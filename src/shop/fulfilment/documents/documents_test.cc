@@ -120,6 +120,13 @@ TEST_F(Documents, ConfirmationContainsTheTermsAndTheWithdrawalInstructions) {
   }
 }
 
+TEST_F(Documents, CorrectionOfTrackingNamesNeitherTheAddressNorFurtherParcels) {
+  const std::string text = mail(MailKind::kShipment, "shp_1/7").text;
+  EXPECT_THAT(text, HasSubstr("corrected the tracking details"));
+  EXPECT_THAT(text, Not(HasSubstr("Göttingen")));
+  EXPECT_THAT(text, Not(HasSubstr("separate parcel")));
+}
+
 TEST_F(Documents, MailAboutMissingEventIsNotFound) {
   record_.withdrawals.clear();
   for (const MailKind kind : {MailKind::kShipment, MailKind::kRefund, MailKind::kWithdrawal})

@@ -272,8 +272,13 @@ absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record&
       return json::Object{{"canceled", record.order.state == orders::State::kCanceled ||
                                            record.order.reason == orders::kReasonCanceled}};
     case MailKind::kShipment:
-      for (const fulfilment::Shipment& candidate : record.shipments)
-        if (candidate.id == detail) return shipment(record, candidate);
+      for (const fulfilment::Shipment& candidate : record.shipments) {
+        // The e-mail of a correction has the detail "ID/VERSION".
+        if (candidate.id != detail.substr(0, detail.find('/'))) continue;
+        json::Object variables = shipment(record, candidate);
+        variables["corrected"] = candidate.id != detail;
+        return variables;
+      }
       break;
     case MailKind::kCancellation:
     case MailKind::kRefund:

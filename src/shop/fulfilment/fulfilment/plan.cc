@@ -20,8 +20,8 @@ Rejection refused(std::string detail) {
 
 Rejection disputed() {
   return {"order_disputed",
-          "A dispute blocks this. If it is lost, refund all that is left: that ends the order and "
-          "sends no money."};
+          "No parcel or money can be sent. After a lost dispute, refund the unshipped books, which "
+          "sends no money, and mark unpaid refunds as paid outside."};
 }
 
 Rejection too_many_copies(size_t index, uint32_t left, const char* what) {
@@ -244,7 +244,8 @@ Planned<Shipment> plan_shipment(const Record& record, const ShipmentRequest& req
   if (shipment.lines.empty())
     return invalid_field("/lines", "nothing_left", "Nothing is left to ship.");
   if (is_fully_refunded(record, balance))
-    return refused("The order is fully refunded. Refund all that is left to end it.");
+    return refused("All money has been refunded. Refund the books too, which ends the order.");
+  if (record.has_open_withdrawal()) return refused("Refund or close the withdrawal first.");
   return shipment;
 }
 

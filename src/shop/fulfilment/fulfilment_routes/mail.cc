@@ -54,7 +54,7 @@ absl::StatusOr<outbox::Mail> Mailer::compose(postgres::Pool& pool, const outbox:
   if (record.anonymised) return absl::NotFoundError("the order was erased");
   documents::Shop sender = shop();
   if (sender.url.empty()) sender.url = options.local_url;
-  std::string detail = message.reference.substr(0, message.reference.find('/'));
+  std::string detail = message.reference;
   if (kind == documents::MailKind::kOrderLink) {
     detail = sender.url + "/orders#link=" +
              (link == OrderLink::kValid

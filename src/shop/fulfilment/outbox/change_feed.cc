@@ -33,7 +33,10 @@ constexpr postgres::Statement kDispatchChanges{R"(
     RETURNING c.*, orders.change_json(c) AS body),
   messages AS (
     SELECT position, 0 AS destination_id, order_id,
-      CASE WHEN type IN ('order.completed', 'order.email_changed') THEN 'confirmation'
+      CASE WHEN type = 'order.completed' THEN 'confirmation'
+           WHEN type = 'order.email_changed' THEN (
+             SELECT CASE WHEN fulfilment <> 'canceled' THEN 'confirmation' END
+             FROM orders.orders o WHERE o.order_id = placed.order_id)
            WHEN data @> '{"card_was_held": true}' THEN 'not_completed'
            WHEN type = 'order.canceled_after_payment' THEN 'cancellation'
            WHEN type IN ('shipment.created', 'shipment.updated') THEN 'shipment'

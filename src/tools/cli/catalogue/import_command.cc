@@ -69,7 +69,14 @@ absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const b
   if (options.counted_at.empty()) {
     struct stat file {};
     if (stat(options.file.c_str(), &file) != 0) return clock.wall_ms();
-    return base::WallMs{file.st_mtim.tv_sec} * 1'000 + file.st_mtim.tv_nsec / 1'000'000 + kTickMs;
+    const auto saved_ms =
+        base::WallMs{file.st_mtim.tv_sec} * 1'000 + file.st_mtim.tv_nsec / 1'000'000;
+    constexpr base::DurationMs kClockSkewMaxMs = 300'000;
+    if (saved_ms <= clock.wall_ms() + kClockSkewMaxMs) return saved_ms + kTickMs;
+    return exit_error(
+        kExitUsage,
+        options.file +
+            " is dated in the future; give the time of its stock count with --counted-at");
   }
   const auto time_ms = terminal::parse_local_time(options.counted_at);
   if (!time_ms)

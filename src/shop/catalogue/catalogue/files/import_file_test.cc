@@ -243,6 +243,14 @@ TEST_F(ImportTest, RepeatedCountRemovesAReturnedCopyOnlyIfItIsLaterThanTheReturn
   EXPECT_EQ(free(), 7) << "the till has sold the returned copy";
 }
 
+TEST_F(ImportTest, SameFileAfterATypedCountRestoresNoCopy) {
+  load(kHeader + row("a", 940, 1));
+  ship(1);
+  load(kHeader + row("a", 940, 0), {.recount = true, .typed = true});
+  EXPECT_EQ(load(kHeader + row("a", 940, 1)).repeated_counts, 1u);
+  EXPECT_EQ(free(), 0);
+}
+
 TEST_F(ImportTest, CountIncludesReservedCopies) {
   load(kHeader + row("a", 940, 7));
   const std::string sold = reserve(3), released = reserve(2);

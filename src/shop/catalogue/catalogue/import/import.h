@@ -19,12 +19,14 @@
 namespace bookstore::catalogue {
 
 // By default, a stock count is ignored if it equals BookRow::exported_stock or the book has a more
-// recent count. One that equals the previous count can only lower the stock, so that importing a
+// recent count. One that equals the last file's count can only lower the stock, so that importing a
 // file again does not restore shipped copies.
 struct ImportOptions {
   // Time of the stock count, which later shipments and returns adjust. Defaults to now.
   std::optional<base::WallMs> counted_at_ms;
   bool recount = false;  // Also apply repeated and outdated counts.
+  bool typed =
+      false;  // The counts come from no file, so they do not replace those of the last one.
   bool dry_run = false;  // Produce the full report, but roll back all changes.
   // Delete all books that are not in the file. Nothing is deleted unless the report is complete(),
   // because a rejected or unread record may describe a book that should be kept.

@@ -29,7 +29,7 @@ constexpr postgres::Statement kStoredCounts{
 constexpr postgres::Statement kImportStock{
     "SELECT book_id, free_before, greatest(free_after, 0) AS free_after FROM "
     "inventory.import_stock("
-    " $1::text[], $2::bigint[], to_timestamp($3::bigint / 1000.0), $4::boolean)"};
+    " $1::text[], $2::bigint[], to_timestamp($3::bigint / 1000.0), $4::boolean, $5::boolean)"};
 constexpr int64_t kNoCount = -1;
 
 struct StoredCount {
@@ -273,8 +273,8 @@ class ImportBatch {
     }
     if (ids.empty()) return absl::OkStatus();
     BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto counted,
-        transaction_.query(kImportStock, {ids, counts, options_.counted_at_ms, options_.recount}));
+        const auto counted, transaction_.query(kImportStock, {ids, counts, options_.counted_at_ms,
+                                                              options_.recount, options_.typed}));
     return postgres::read_each(counted, [&](const postgres::Row& row) {
       if (const auto before = row.maybe_int64("free_before")) {
         report_.recounts.add(

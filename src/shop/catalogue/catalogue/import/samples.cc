@@ -24,7 +24,7 @@ constexpr postgres::Statement kRecordLiveMode{
 
 // The id alone does not identify a sample, because an owner may use the same ids.
 constexpr postgres::Statement kStoredSamples{R"(
-  SELECT book_id, counts.listed <> sample.stock AS counted,
+  SELECT book_id, counts.last_count <> sample.stock AS counted,
     (book.title, book.description, book.price_minor)
       <> (sample.title, sample.description, sample.price_minor) AS edited
   FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::bigint[])

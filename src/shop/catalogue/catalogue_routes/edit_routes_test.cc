@@ -40,6 +40,8 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
   stored.erase("revision");
   full.erase("stock");
   full["available"] = 4;
+  full["on_hand"] = 4;
+  full["committed"] = 0;
   EXPECT_EQ(stored, full);
   EXPECT_THAT(get("/v1/books?q=gezeiten&mode=keyword").body, testing::HasSubstr("Tides"));
 

@@ -68,7 +68,7 @@ TEST_F(Documents, EachKindAndLanguageHasItsOwnSubject) {
       EXPECT_EQ(mail_kind_from_text(to_text(kind)), kind);
     }
   }
-  EXPECT_EQ(subjects.size(), 12u);
+  EXPECT_EQ(subjects.size(), 14u);
   EXPECT_EQ(mail_kind_from_text("invoice"), std::nullopt);
 }
 

@@ -41,7 +41,7 @@ TEST_F(VoucherRoutesTest, CreatedVoucherHasEveryFieldAndAUniqueCode) {
   json::Object voucher = parsed(call("GET", "/1")).as_object();
   voucher.erase("created_at");
   EXPECT_EQ(json::Value(voucher), *json::parse(R"({"id":1,"version":1,"code":"SPRING",
-      "status":"active","disabled":false,"uses":0,"uses_max":3,
+      "status":"active","used_only":false,"disabled":false,"uses":0,"uses_max":3,
       "amount":{"currency":"EUR","minor":500},"minimum":{"currency":"EUR","minor":2000},
       "expires_at":"2099-01-01T00:00:00.000Z","excluded_books":[{"id":"dune","title":"Dune"}]})"));
   EXPECT_EQ(call("POST", "", body).status, 409);

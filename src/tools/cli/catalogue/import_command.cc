@@ -75,7 +75,7 @@ absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const b
     if (saved_ms <= clock.wall_ms() + kClockSkewMaxMs) return saved_ms + kTickMs;
     return exit_error(
         kExitUsage,
-        options.file +
+        options.file.string() +
             " is dated in the future; give the time of its stock count with --counted-at");
   }
   const auto time_ms = terminal::parse_local_time(options.counted_at);

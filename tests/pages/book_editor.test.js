@@ -41,7 +41,7 @@ test('a book is added with every field, and every optional field can be cleared'
   assert.deepEqual(await accessible(page), []);
   await button(page, 'Save').click();
   await page.getByText('Added as editor-full.').waitFor();
-  const required = { id: 'editor-full', title: 'Tides', price: { currency: 'KWD', minor: 1250 }, available: 4 };
+  const required = { id: 'editor-full', title: 'Tides', price: { currency: 'KWD', minor: 1250 }, on_hand: 4, committed: 0, available: 4 };
   assert.deepEqual(await stored(page, 'editor-full'), {
     ...required, condition: 'good', condition_note: 'Faded.', subtitle: 'A Log', authors: ['Lind, Mara', 'Ivo Brandt'], other_titles: ['Gezeiten'], series: { name: 'Charts', volume: '2' },
     year: 1999, description: 'One.\n\nTwo.', subjects: ['sea'], isbn13: '9780306406157', language: 'de', publication_date: '2020-05', publisher: 'Kestrel',

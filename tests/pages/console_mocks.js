@@ -170,7 +170,7 @@ export async function mockSession(page, faultState = null, scopes = ['read', 'or
     : { status: 403, json: { code: 'not_for_breaking', title: 'Fault injection is disabled on this platform', detail: 'Start a separate platform that has it enabled.' } }));
   await page.route('**/admin/v1/breakers', (route) => route.fulfill({ json: { items: [BREAKERS[0], open(BREAKERS[1]), open(BREAKERS[2]), ...BREAKERS.slice(3)] } }));
   await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { fallback: 'review' } } } } } }));
-  await page.route('**/admin/v1/tasks', (route) => route.fulfill({ json: { to_pack: 4, in_review: 2, needs_attention: 1, items: [], next_cursor: null } }));
+  await page.route('**/admin/v1/tasks', (route) => route.fulfill({ json: { to_pack: 4, in_review: 2, needs_attention: 1, shortfalls: [], items: [], next_cursor: null } }));
   await page.route('**/admin/v1/messages?*', (route) => route.fulfill({ json: { items: [], next_cursor: null, smtp_configured: true } }));
   await page.route('**/admin/v1/leaders', (route) => route.fulfill({ json: { items: leaders() } }));
 }

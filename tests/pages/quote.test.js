@@ -149,7 +149,7 @@ test('the pages follow the served countries and the tax setting, and link to the
   await page.getByText('appear once we know where to deliver').waitFor();
   assert.deepEqual(await page.getByLabel('Country').locator('option').allTextContents(), ['Choose', 'Austria', 'Germany']);
   assert.deepEqual(await page.locator('form a').allTextContents(), ['Terms', 'Privacy', 'Returns']);
-  assert.deepEqual(await page.locator('footer a').allTextContents(), ['How buying works', 'Imprint', 'Terms', 'Privacy', 'Returns']);
+  assert.deepEqual(await page.locator('footer a').allTextContents(), ['How buying works', 'Withdraw from contract here', 'Imprint', 'Terms', 'Privacy', 'Returns']);
   const [terms] = await Promise.all([page.context().waitForEvent('page'), page.locator('form').getByRole('link', { name: 'Terms' }).click()]);
   await hasHeading(terms, 'Terms');
 });

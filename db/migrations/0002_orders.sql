@@ -53,6 +53,13 @@ CREATE TABLE orders.orders (
   delivery_days_max integer NOT NULL,
   voucher_code      text,              -- not a foreign key, which would lock the voucher's row
 
+  -- For receipts and the sales export (docs/adr/0127).
+  live              boolean NOT NULL DEFAULT false,  -- placed in Stripe's live mode
+  hidden            boolean NOT NULL DEFAULT false,  -- a trial order of a shop that is live
+  seller            text    NOT NULL DEFAULT '',     -- one field per line
+  tax_region        text    NOT NULL DEFAULT '',
+  tax_jurisdiction  text    NOT NULL DEFAULT '',
+
   -- The outcome, which is written once and before the response is sent.
   card_token        text,
   card_brand        text,
@@ -166,6 +173,11 @@ CREATE INDEX orders_finished_by_email ON orders.orders (lower(customer_email))
 CREATE INDEX orders_anonymised_sales ON orders.orders (updated_at)
   WHERE state = 'completed' AND anonymised_at IS NOT NULL;
 
+-- One lookup by primary key. A join could scan all orders.
+CREATE FUNCTION orders.is_hidden(id text) RETURNS boolean LANGUAGE sql STABLE AS $$
+  SELECT hidden FROM orders.orders WHERE order_id = id
+$$;
+
 -- Normalises a customer's name for search: "O’Brien" becomes "obrien", and "Õnne" becomes "onne".
 CREATE FUNCTION orders.plain(value text) RETURNS text
 LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS $$
@@ -186,14 +198,14 @@ CREATE TABLE orders.order_line (
   unit_price_minor   bigint  NOT NULL CHECK (unit_price_minor > 0),
   condition          text    NOT NULL DEFAULT 'new',
   discount_minor     bigint  NOT NULL,
-  rate_basis_points  integer NOT NULL,
+  rate_millipercent  integer NOT NULL,
   goods_minor        bigint  NOT NULL,
   goods_tax_minor    bigint  NOT NULL,
   delivery_minor     bigint  NOT NULL,
   delivery_tax_minor bigint  NOT NULL,
   UNIQUE (order_id, book_id),
   CONSTRAINT price_parts_are_consistent CHECK (
-    discount_minor >= 0 AND rate_basis_points >= 0
+    discount_minor >= 0 AND rate_millipercent >= 0
     AND goods_tax_minor BETWEEN 0 AND goods_minor
     AND delivery_tax_minor BETWEEN 0 AND delivery_minor
     AND quantity * unit_price_minor - discount_minor
@@ -654,7 +666,7 @@ BEGIN
   VALUES (id, 'received', 1, 1, now(), hash, hash, 'Readiness check', 'check@example.invalid', hash,
     array_fill(''::text, ARRAY[6]), 'standard', 'XXX', 1, true, '', 0, 0);
   INSERT INTO orders.order_line (order_id, position, book_id, title, quantity, unit_price_minor,
-    discount_minor, rate_basis_points, goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor)
+    discount_minor, rate_millipercent, goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor)
   VALUES (id, 1, '', '', 1, 1, 0, 0, 1, 0, 0, 0);
   INSERT INTO orders.idempotency_key (key_hash, order_id) VALUES (hash, id);
   INSERT INTO orders.card_attempt (order_id, attempt, client, card, cardholder, at_ms)

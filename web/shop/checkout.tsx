@@ -152,7 +152,7 @@ function initialValues(saved: Values, served: string[]): Values {
 function NoTotal({ pending, problem }: ReturnType<typeof useQuote>) {
   const has = (code: string) => problem?.errors.some((error) => error.code === code);
   if (has('country_not_served')) return <p className="state bad">{t('field.country.country_not_served')}</p>;
-  return problem && !has('region_required') ? null : <p className="soft">{t(pending ? 'totals.loading' : 'totals.needs_address')}</p>;
+  return problem && !has('region_required') && !has('postal_code_required') ? null : <p className="soft">{t(pending ? 'totals.loading' : 'totals.needs_address')}</p>;
 }
 
 function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnType<typeof useLines> }) {

@@ -6,7 +6,7 @@ import { hasMessage, t } from './messages';
 export type FieldContext = { label?: string; example?: string; cvc?: number };
 
 // Codes that share the message of another code.
-const FIELD_CODES: Record<string, string> = { incorrect_number: 'luhn_failed', expired_card: 'expired', withdrawn_country: 'unknown_country', region_required: 'required' };
+const FIELD_CODES: Record<string, string> = { incorrect_number: 'luhn_failed', expired_card: 'expired', withdrawn_country: 'unknown_country', region_required: 'required', postal_code_required: 'required' };
 
 // Returns the most specific message for an error code at a form field.
 export function fieldMessage(pointer: string, code: string, context: FieldContext): string {

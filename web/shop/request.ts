@@ -33,8 +33,8 @@ const itemsOf = (lines: Line[]) => lines.filter(({ quantity }) => quantity > 0).
 
 // Has only what affects the price, so that typing the rest of the address needs no new quote.
 export function quoteRequest(values: Values, lines: Line[]) {
-  const { country, region } = addressAt(values, SHIPPING);
-  return { items: itemsOf(lines), shipping_address: { country, region }, shipping_class: values.shipping_class || undefined, voucher: values.voucher || undefined };
+  const { country, region, postal_code } = addressAt(values, SHIPPING);
+  return { items: itemsOf(lines), shipping_address: { country, region, postal_code }, shipping_class: values.shipping_class || undefined, voucher: values.voucher || undefined };
 }
 
 export function billingOf(values: Values): Billing {

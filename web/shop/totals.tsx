@@ -7,7 +7,7 @@ import { money, type Money } from '../shared/money';
 export const daysText = (min: number, max: number) => t(min === max ? 'delivery.days' : 'delivery.days_range', { min, count: max });
 export const deliveryPrice = (price: Money) => (price.minor ? money(price) : t('delivery.free'));
 
-const percent = (basisPoints: number) => (basisPoints / 10_000).toLocaleString(LOCALE, { style: 'percent', maximumFractionDigits: 2 });
+const percent = (basisPoints: number) => (basisPoints / 10_000).toLocaleString(LOCALE, { style: 'percent', maximumFractionDigits: 3 });
 
 const Part = ({ name, value, className }: { name: string; value: string; className?: string }) => (
   <div className={className}><dt>{name}</dt><dd className="number">{value}</dd></div>

@@ -1,6 +1,8 @@
 #include "i18n/locale_data.h"
 
+#include <unicode/basictz.h>
 #include <unicode/dtfmtsym.h>
+#include <unicode/idna.h>
 #include <unicode/locid.h>
 #include <unicode/normalizer2.h>
 #include <unicode/strenum.h>
@@ -28,6 +30,12 @@ icu::Locale locale_or_english(const std::string& language) {
     if (std::string_view(uloc_getAvailable(i)) == locale.getLanguage()) return locale;
   }
   return {"en"};
+}
+
+// Every zone that ICU creates is a BasicTimeZone.
+std::unique_ptr<icu::BasicTimeZone> time_zone(const std::string& name) {
+  return std::unique_ptr<icu::BasicTimeZone>(static_cast<icu::BasicTimeZone*>(
+      icu::TimeZone::createTimeZone(icu::UnicodeString::fromUTF8(name))));
 }
 
 }  // namespace
@@ -88,6 +96,38 @@ std::map<std::string, std::set<int>> utc_offsets_minutes(std::span<const int64_t
   }
   if (U_FAILURE(error)) return {};
   return offsets;
+}
+
+bool is_time_zone(const std::string& name) {
+  return name == "UTC" ||
+         (name.find('/') != std::string::npos && *time_zone(name) != icu::TimeZone::getUnknown());
+}
+
+int64_t utc_offset_ms(const std::string& zone, int64_t time_ms) {
+  UErrorCode error = U_ZERO_ERROR;
+  int32_t raw_ms = 0, daylight_ms = 0;
+  time_zone(zone)->getOffset(static_cast<UDate>(time_ms), /*local=*/false, raw_ms, daylight_ms,
+                             error);
+  return raw_ms + daylight_ms;
+}
+
+int64_t from_local_ms(const std::string& zone, int64_t local_ms) {
+  UErrorCode error = U_ZERO_ERROR;
+  int32_t raw_ms = 0, daylight_ms = 0;
+  time_zone(zone)->getOffsetFromLocal(static_cast<UDate>(local_ms), UCAL_TZ_LOCAL_FORMER,
+                                      UCAL_TZ_LOCAL_FORMER, raw_ms, daylight_ms, error);
+  return local_ms - raw_ms - daylight_ms;
+}
+
+std::string domain_to_ascii(const std::string& domain) {
+  UErrorCode error = U_ZERO_ERROR;
+  const std::unique_ptr<icu::IDNA> idna(
+      icu::IDNA::createUTS46Instance(UIDNA_NONTRANSITIONAL_TO_ASCII | UIDNA_USE_STD3_RULES, error));
+  if (U_FAILURE(error)) return domain;
+  icu::UnicodeString ascii;
+  icu::IDNAInfo info;
+  idna->nameToASCII(icu::UnicodeString::fromUTF8(domain), ascii, info, error);
+  return U_FAILURE(error) || info.hasErrors() ? domain : to_utf8(ascii);
 }
 
 }  // namespace bookstore::i18n

@@ -30,4 +30,18 @@ std::string fold_case_and_accents(std::string_view text);
 // its smallest at the Unix times `times_ms`, which must not be empty. Returns nothing if ICU fails.
 std::map<std::string, std::set<int>> utc_offsets_minutes(std::span<const int64_t> times_ms);
 
+// Returns true for an IANA name such as "Europe/Berlin", and for "UTC". Abbreviations such as "EST"
+// are rejected, because some are ambiguous and some have no daylight saving time.
+bool is_time_zone(const std::string& name);
+
+// Returns the local time minus UTC at the Unix time `time_ms`. An unknown zone counts as UTC.
+int64_t utc_offset_ms(const std::string& zone, int64_t time_ms);
+
+// Returns the first Unix time at which clocks in `zone` show `local_ms`, which counts from
+// 1970-01-01 00:00 local time. A skipped time has the offset from before the transition.
+int64_t from_local_ms(const std::string& zone, int64_t local_ms);
+
+// Returns the ASCII form of a domain name (UTS #46), or `domain` if it is invalid.
+std::string domain_to_ascii(const std::string& domain);
+
 }  // namespace bookstore::i18n

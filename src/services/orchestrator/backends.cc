@@ -135,6 +135,7 @@ api::Routes Backends::api_routes(const process::Readiness& readiness,
                                        .keys = keys,
                                        .checkout_stats = checkout_stats,
                                        .subscriptions = subscriptions,
+                                       .settings = *options.runner.settings,
                                        .provider = payments.provider,
                                        .languages = options.site.templates->languages()});
   ordering_routes::add_stripe_webhook_route(

@@ -29,7 +29,7 @@ inline shop::Settings free_delivery_settings() {
     zone.methods.push_back({shipping_class, 1, 3, {{"*", {}}}});
   return {.seller = {"Test Books", {"Main Street 1"}, "DE", "shop@test.example"},
           .zones = {zone},
-          .tax_rates = {{.country = "*", .rate_basis_points = 700}}};
+          .tax_rates = {{.country = "*", .rate_millipercent = 7'000}}};
 }
 
 // Returns the problem code of `response`, or "no code" if it has none.

@@ -84,7 +84,7 @@ json::Object receipt_json(const Shop& shop, const fulfilment::Record& record) {
   json::Object receipt{{"order_id", order.id.value},
                        {"created_at", base::format_rfc3339(order.created_at_ms)},
                        {"paid_at", base::format_rfc3339(order.updated_at_ms)},
-                       {"seller", seller_json(shop.settings->seller)},
+                       {"seller", seller_json(record.seller.value_or(shop.settings->seller))},
                        {"shipping_class", orders::to_text(order.shipping_class)},
                        {"lines", checkout::lines_json(order.lines, order.total.currency)}};
   if (!record.anonymised) {
@@ -115,7 +115,7 @@ std::string receipt_html(const Shop& shop, const fulfilment::Record& record,
 namespace {
 
 bool has_copies_to_ship(const fulfilment::Record& record, const fulfilment::Balance& balance) {
-  return record.order.state == orders::State::kCompleted && !record.anonymised &&
+  return record.order.state == orders::State::kCompleted && !record.anonymised && !record.hidden &&
          (balance.status == fulfilment::Status::kUnshipped ||
           balance.status == fulfilment::Status::kPartlyShipped);
 }

@@ -84,7 +84,7 @@ TEST_F(Documents, MailsDescribeTheirOwnEvent) {
               AllOf(HasSubstr("refunded EUR\u00a013.41"), HasSubstr("1 × Middlemarch"),
                     Not(HasSubstr(record_.refunds[0].reason))));
   EXPECT_THAT(mail(MailKind::kWithdrawal, "1").text,
-              AllOf(HasSubstr("7 March 2026 at 10:00 UTC"), HasSubstr("One copy is enough.")));
+              AllOf(HasSubstr("7 March 2026 at 10:00 (UTC)"), HasSubstr("One copy is enough.")));
   EXPECT_THAT(mail(MailKind::kOrderLink, "https://a.example/#x&y").text,
               AllOf(HasSubstr("\nhttps://a.example/#x&y\n"), Not(HasSubstr("Ada"))));
   record_.order.state = orders::State::kCanceled;
@@ -217,6 +217,21 @@ TEST_F(Documents, PackingSlipsUseEachBuyersLanguageAndHaveNoPricesOrPayer) {
               AllOf(HasSubstr("<h1>Lieferschein"), HasSubstr("<h1>Packing slip"),
                     HasSubstr("Emmy Noether"), Not(HasSubstr("EUR")), Not(HasSubstr("Lovelace"))));
   EXPECT_THAT(packing_slips_html(shop_, {}, ""), HasSubstr("There is nothing to pack."));
+}
+
+TEST_F(Documents, ReceiptHasTheSellerOfItsDayAndTheShopsDate) {
+  shop::Settings settings = *shop_.settings;
+  record_.seller = shop::decode_seller(shop::encode_seller(settings.seller));
+  const json::Object before = receipt_json(shop_, record_);
+  EXPECT_EQ(before.at("seller"), seller_json(settings.seller));
+  settings.seller = {.name = "Successor"};
+  settings.time_zone = "Pacific/Pago_Pago";
+  shop_.settings = std::make_shared<const shop::Settings>(settings);
+  EXPECT_EQ(receipt_json(shop_, record_), before);
+  EXPECT_THAT(receipt_html(shop_, record_),
+              AllOf(HasSubstr("DE000000000"), Not(HasSubstr("Successor")),
+                    HasSubstr("Paid on: 1 March 2026")));
+  EXPECT_THAT(mail(MailKind::kWithdrawal, "1").text, HasSubstr("6 March 2026 at 23:00 (Pacific"));
 }
 
 }  // namespace

@@ -76,7 +76,7 @@ class OwnerQueries : public orders::OrdersStore {
   }
   // Returns the rows of March without the header.
   std::string sales() {
-    const auto file = export_sales(pool_, kMarchMs, kAprilMs, deadline());
+    const auto file = export_sales(pool_, kMarchMs, kAprilMs, "UTC", deadline());
     EXPECT_TRUE(file.ok()) << file.status();
     return file.ok() ? file->substr(file->find('\n') + 1) : "";
   }
@@ -146,9 +146,9 @@ TEST_F(OwnerQueries, ExportHasOneRowPerRateAndNegativeRefunds) {
   const std::string refund_id = refund(id, {.lines = {{"bk_1", 1}}});
   const std::string sale = "2026-03-02,10:00:00,sale," + id + ",,,GB,DE,";
   EXPECT_EQ(sales(),
-            absl::StrCat(sale, "7,28.29,1.98,30.27,EUR,0.00\r\n", sale,
-                         "19,11.08,2.11,13.19,EUR,0.00\r\n2026-03-10,12:00:00,refund,", id, ",",
-                         refund_id, ",requested,GB,DE,7,-12.53,-0.88,-13.41,EUR,0.00\r\n"));
+            absl::StrCat(sale, "7,28.29,1.98,30.27,EUR,0.00,,\r\n", sale,
+                         "19,11.08,2.11,13.19,EUR,0.00,,\r\n2026-03-10,12:00:00,refund,", id, ",",
+                         refund_id, ",requested,GB,DE,7,-12.53,-0.88,-13.41,EUR,0.00,,\r\n"));
 }
 
 TEST_F(OwnerQueries, ExportOfFullyRefundedOrdersSumsToZeroPerRate) {
@@ -181,8 +181,9 @@ TEST_F(OwnerQueries, ExportCoversExactlyThePeriodOfPaymentIncludingAnonymisedOrd
   EXPECT_THAT(file, HasSubstr("2026-03-01,00:00:00,sale," + first));
   EXPECT_THAT(file, HasSubstr("2026-03-31,23:59:59,sale," + last));
   for (const std::string& id : outside) EXPECT_THAT(file, ::testing::Not(HasSubstr(id)));
-  EXPECT_TRUE(export_sales(pool_, kMarchMs, kAprilMs, deadline(), 4).ok());
-  EXPECT_TRUE(absl::IsOutOfRange(export_sales(pool_, kMarchMs, kAprilMs, deadline(), 3).status()));
+  EXPECT_TRUE(export_sales(pool_, kMarchMs, kAprilMs, "UTC", deadline(), 4).ok());
+  EXPECT_TRUE(
+      absl::IsOutOfRange(export_sales(pool_, kMarchMs, kAprilMs, "UTC", deadline(), 3).status()));
 }
 
 TEST_F(OwnerQueries, ExportGuardsFormulas) {

@@ -19,7 +19,7 @@ inline constexpr size_t kSalesRowsMax = 100'000;
 // the columns. Returns OutOfRange instead of a file with more than `rows_max` rows. Blocks.
 // Thread-safe.
 absl::StatusOr<std::string> export_sales(postgres::Pool& pool, base::WallMs from_ms,
-                                         base::WallMs until_ms, base::Deadline deadline,
-                                         size_t rows_max = kSalesRowsMax);
+                                         base::WallMs until_ms, const std::string& time_zone,
+                                         base::Deadline deadline, size_t rows_max = kSalesRowsMax);
 
 }  // namespace bookstore::documents

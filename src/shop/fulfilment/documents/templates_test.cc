@@ -117,8 +117,8 @@ TEST(Formats, NumbersAndDatesFollowTheLanguage) {
   EXPECT_EQ(german.money({"EUR", 123'456'705}), "1.234.567,05\u00a0EUR");
   EXPECT_EQ(english.money({"JPY", 435'400}), "JPY\u00a0435,400");
   EXPECT_EQ(german.money({"KWD", 50}), "0,050\u00a0KWD");
-  EXPECT_EQ(english.percent(700), "7%");
-  EXPECT_EQ(german.percent(550), "5,5\u00a0%");
+  EXPECT_EQ(english.percent(8'875), "8.875%");
+  EXPECT_EQ(german.percent(5'500), "5,5\u00a0%");
   const base::WallMs last_second_ms = base::wall_from_civil({2026, 3, 31, 23, 59, 59});
   EXPECT_EQ(english.date(last_second_ms), "31 March 2026");
   EXPECT_EQ(german.date(last_second_ms), "31. März 2026");

@@ -1,6 +1,7 @@
 #include "documents/variables.h"
 
 #include <algorithm>
+#include <cmath>
 #include <tuple>
 
 #include "absl/strings/match.h"
@@ -28,7 +29,8 @@ std::string month_text(int month, const Formats& formats) {
 
 }  // namespace
 
-Formats::Formats(const Shop& shop, std::string_view language) : templates_(*shop.templates) {
+Formats::Formats(const Shop& shop, std::string_view language)
+    : templates_(*shop.templates), time_zone_(shop.settings->time_zone) {
   const std::vector<std::string> known = templates_.languages();
   const auto prefer = [&](std::string_view code) {
     if (std::ranges::find(known, code) != known.end()) language_ = code;
@@ -52,13 +54,14 @@ std::string Formats::money(const money::Money& amount) const {
       {{"amount", number(money::format_amount(amount))}, {"currency", amount.currency}});
 }
 
-std::string Formats::percent(int32_t basis_points) const {
+std::string Formats::percent(int32_t millipercent) const {
   return templates_.render("format.percent", language_,
-                           json::Object{{"number", number(percent_digits(basis_points))}});
+                           json::Object{{"number", number(percent_digits(millipercent))}});
 }
 
 std::string Formats::date(base::WallMs time_ms) const {
-  const base::CivilTime civil = base::civil_from_wall(time_ms);
+  const base::CivilTime civil =
+      base::civil_from_wall(time_ms + i18n::utc_offset_ms(time_zone_, time_ms));
   return templates_.render("format.date", language_,
                            {{"day", std::to_string(civil.day)},
                             {"month", std::to_string(civil.month)},
@@ -66,8 +69,12 @@ std::string Formats::date(base::WallMs time_ms) const {
                             {"year", std::to_string(civil.year)}});
 }
 
-std::string percent_digits(int32_t basis_points) {
-  return absl::StrCat(basis_points / 100.0);
+std::string Formats::time_of_day(base::WallMs time_ms) const {
+  return base::format_rfc3339(time_ms + i18n::utc_offset_ms(time_zone_, time_ms)).substr(11, 5);
+}
+
+std::string percent_digits(int32_t millipercent) {
+  return absl::StrCat(millipercent / 1'000.0);
 }
 
 namespace {
@@ -101,10 +108,6 @@ std::string web_url_or_empty(const std::string& url) {
   return web ? url : "";
 }
 
-std::string time_of_day(base::WallMs time_ms) {
-  return base::format_rfc3339(time_ms).substr(11, 5);
-}
-
 }  // namespace
 
 bool is_paid(const fulfilment::Refund& refund) {
@@ -124,22 +127,25 @@ json::Object Variables::of_shop() const {
         json::Object{{"title", formats_.text("legal." + id)},
                      {"url", link("/legal/" + id + "?language=" + formats_.language())}});
   }
-  const shop::Seller& seller = shop_.settings->seller;
-  std::vector<std::string> address = seller.address;
-  address.insert(address.begin(), seller.name);
-  address.push_back(seller.country);
   return {{"language", formats_.language()},
           {"shop",
            {{"name", shop_.name},
             {"url", shop_.url},
+            {"time_zone", shop_.settings->time_zone},
             {"orders_url", link("/orders")},
             {"legal_pages", std::move(legal_pages)}}},
-          {"seller",
-           {{"name", seller.name},
-            {"address", non_empty_lines(address)},
-            {"email", seller.email},
-            {"phone", seller.phone},
-            {"vat_id", seller.vat_id}}}};
+          {"seller", of_seller(shop_.settings->seller)}};
+}
+
+json::Object Variables::of_seller(const shop::Seller& seller) {
+  std::vector<std::string> address = seller.address;
+  address.insert(address.begin(), seller.name);
+  address.push_back(seller.country);
+  return {{"name", seller.name},
+          {"address", non_empty_lines(address)},
+          {"email", seller.email},
+          {"phone", seller.phone},
+          {"vat_id", seller.vat_id}};
 }
 
 // A link is not a durable medium (CJEU C-49/11), so the confirmation contains these pages.
@@ -192,17 +198,17 @@ void Variables::add_prices(json::Object& variables, const orders::Order& order) 
     json::Object priced = line(ordered, ordered.quantity);
     priced["unit_price"] = money(ordered.unit_price_minor);
     priced["total"] = money(ordered.unit_price_minor * ordered.quantity);
-    priced["rate"] = formats_.percent(ordered.parts.rate_basis_points);
+    priced["rate"] = formats_.percent(ordered.parts.rate_millipercent);
     lines.push_back(std::move(priced));
   }
   json::Object body;
   checkout::add_totals(body, order.lines, order.total, order.terms);
   const json::Value& totals = body.at("totals");
   for (const json::Value& tax : totals.at("taxes").as_array()) {
-    taxes.push_back(
-        json::Object{{"rate", formats_.percent(tax.at("rate_basis_points").to_number<int32_t>())},
-                     {"net", money_at(tax, "net")},
-                     {"tax", money_at(tax, "tax")}});
+    const int64_t millipercent = std::llround(tax.at("rate_basis_points").to_number<double>() * 10);
+    taxes.push_back(json::Object{{"rate", formats_.percent(static_cast<int32_t>(millipercent))},
+                                 {"net", money_at(tax, "net")},
+                                 {"tax", money_at(tax, "tax")}});
   }
   const orders::PriceTerms& terms = order.terms;
   variables["lines"] = std::move(lines);
@@ -290,7 +296,7 @@ absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record&
         if (std::to_string(i + 1) != detail) continue;
         const fulfilment::Withdrawal& withdrawal = record.withdrawals[i];
         return json::Object{{"date", formats_.date(withdrawal.declared_at_ms)},
-                            {"time", time_of_day(withdrawal.declared_at_ms)},
+                            {"time", formats_.time_of_day(withdrawal.declared_at_ms)},
                             {"note", withdrawal.note}};
       }
       break;
@@ -321,6 +327,7 @@ json::Object Variables::receipt(const Record& record) const {
   json::Array refunds;
   for (const fulfilment::Refund& each : record.refunds)
     if (each.amount.gross_minor > 0) refunds.push_back(refund(record, each));
+  if (record.seller) variables["seller"] = of_seller(*record.seller);
   variables["paid_date"] = formats_.date(record.order.updated_at_ms);
   variables["written_off"] =
       record.written_off_minor > 0

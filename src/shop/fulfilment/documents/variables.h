@@ -28,20 +28,22 @@ class Formats {
 
   // Requires an amount that is not negative.
   std::string money(const money::Money& amount) const;
-  std::string percent(int32_t basis_points) const;
-  // Returns the date in UTC.
+  std::string percent(int32_t millipercent) const;
+  // Both use the shop's time zone.
   std::string date(base::WallMs time_ms) const;
+  std::string time_of_day(base::WallMs time_ms) const;
 
  private:
   // Replaces the separators of a number such as "1234.50".
   std::string number(std::string digits) const;
 
   const Templates& templates_;
+  std::string time_zone_;
   std::string language_ = "en";
 };
 
-// Returns "7" for 700 and "5.5" for 550.
-std::string percent_digits(int32_t basis_points);
+// Returns "7" for 7000 and "5.5" for 5500.
+std::string percent_digits(int32_t millipercent);
 
 // In the order of MailKind.
 inline constexpr auto kMailKindNames =
@@ -74,6 +76,7 @@ class Variables {
 
  private:
   json::Object of_shop() const;
+  static json::Object of_seller(const shop::Seller& seller);
   json::Array legal_texts() const;
   json::Object of_order(const fulfilment::Record& record) const;
   json::Object order_without_prices(const fulfilment::Record& record) const;

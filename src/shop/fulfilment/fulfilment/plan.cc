@@ -270,11 +270,13 @@ std::optional<Rejection> check_recipient(const Record& record, const RecipientRe
     return refused("Nothing is left to ship. To send a parcel again, void its shipment first.");
   const orders::Address& from = record.destination.address;
   const orders::Address& to = request.destination->address;
-  if (shop::have_same_charges(settings, {from.country, from.region}, {to.country, to.region},
-                              record.order.created_at_ms))
+  if (shop::have_same_charges(settings, {from.country, from.region, from.postal_code},
+                              {to.country, to.region, to.postal_code}, record.order.created_at_ms))
     return std::nullopt;
   return invalid_field(
-      from.country == to.country ? "/shipping_address/region" : "/shipping_address/country",
+      from.country != to.country ? "/shipping_address/country"
+      : from.region != to.region ? "/shipping_address/region"
+                                 : "/shipping_address/postal_code",
       "charges_differ",
       "This destination has another tax or delivery price. Refund the order, and ask the buyer to "
       "order again.");

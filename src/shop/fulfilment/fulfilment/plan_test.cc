@@ -23,7 +23,7 @@ Record priced(const std::vector<shop::TaxedLine>& lines, shop::Discount discount
     const shop::LineParts& line = parts.lines[i];
     record.order.lines.push_back(
         {std::to_string(i), "", lines[i].quantity, lines[i].unit_price_minor, "new",
-         orders::LineParts{line.discount_minor, line.rate_basis_points, line.goods.gross_minor,
+         orders::LineParts{line.discount_minor, line.rate_millipercent, line.goods.gross_minor,
                            line.goods.tax_minor, line.delivery.gross_minor,
                            line.delivery.tax_minor}});
   }
@@ -51,7 +51,7 @@ std::string verdict(const Planned<Value>& planned) {
 }
 
 TEST(PlanRefund, SingleCopiesAndDeliverySumToTheTotal) {
-  Record record = priced({{1000, 3, 700}}, {100}, 395);
+  Record record = priced({{1000, 3, 7000}}, {100}, 395);
   EXPECT_EQ(take(record, copies("0")), (Part{967, 63}));
   EXPECT_EQ(take(record, copies("0")), (Part{967, 64}));
   EXPECT_EQ(take(record, copies("0")), (Part{966, 63}));
@@ -61,7 +61,7 @@ TEST(PlanRefund, SingleCopiesAndDeliverySumToTheTotal) {
 }
 
 TEST(PlanRefund, AmountLowersLaterRefundsOfLines) {
-  Record record = priced({{1490, 2, 700}, {1299, 1, 1900}}, {0, 1000}, 495);
+  Record record = priced({{1490, 2, 7000}, {1299, 1, 19000}}, {0, 1000}, 495);
   EXPECT_EQ(take(record, {.amount_minor = 500}), (Part{500, 47}));
   EXPECT_EQ(take(record, copies("1")), (Part{1035, 166}));
   EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 2812})), "/amount");
@@ -69,7 +69,7 @@ TEST(PlanRefund, AmountLowersLaterRefundsOfLines) {
 }
 
 TEST(PlanRefund, TaxIsRefundedIfPricesExcludeIt) {
-  Record record = priced({{795, 3, 1000}, {1234, 1, 1000}}, {0, 500}, 520, false);
+  Record record = priced({{795, 3, 10000}, {1234, 1, 10000}}, {0, 500}, 520, false);
   EXPECT_EQ(take(record, copies("0")), (Part{831, 76}));
 }
 
@@ -239,7 +239,7 @@ TEST(Plan, RandomSequencesNeverExceedTheOrderAndSumToItExactly) {
   for (int run = 0; run < 5'000; ++run) {
     std::vector<shop::TaxedLine> lines(1 + random.below(4));
     for (shop::TaxedLine& line : lines)
-      line = {10 + below(3'000), static_cast<uint32_t>(1 + below(5)), 700 * below(4)};
+      line = {10 + below(3'000), static_cast<uint32_t>(1 + below(5)), 7'000 * below(4)};
     Record record = priced(lines, {0, below(9'000)}, below(900), below(2) == 0);
     const Part paid = balance_of(record).refundable;
     ASSERT_EQ(paid.gross_minor, record.order.total.minor);

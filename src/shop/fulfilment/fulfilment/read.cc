@@ -10,7 +10,7 @@
 
 namespace bookstore::fulfilment {
 
-BOOST_DESCRIBE_STRUCT(Record, (), (order, language, email_version, anonymised))
+BOOST_DESCRIBE_STRUCT(Record, (), (order, language, email_version, anonymised, hidden))
 BOOST_DESCRIBE_STRUCT(Refund, (), (id, created_at_ms, reason, status_changed_at_ms, failure))
 BOOST_DESCRIBE_STRUCT(RefundPart, (), (book_id, unshipped, returned, restocked))
 BOOST_DESCRIBE_STRUCT(UnmatchedRefund, (), (provider_refund_id, amount_minor))
@@ -32,6 +32,7 @@ Enum status_of(const Row& row, Enum last) {
 
 void read_order(const Row& row, Record& record) {
   record = postgres::as<Record>(row);
+  record.seller = shop::decode_seller(row.text("seller"));
   if (record.anonymised) return;
   postgres::decode(row, "customer", record.customer);
   postgres::decode(row, "billing_address", record.billing_address);
@@ -101,7 +102,7 @@ struct RecordRead {
 
 constexpr postgres::JoinedStatement kOrdersOfRecords{"SELECT ", orders::kOrderColumns, R"(,
     coalesce(language, '') AS language, anonymised_at IS NOT NULL AS anonymised, customer_name,
-    customer_email, email_version, billing_address, shipping_address
+    customer_email, email_version, billing_address, shipping_address, seller, hidden
   FROM orders.orders WHERE order_id = ANY($1::text[]))"};
 
 // The first column of each statement is the order's id.

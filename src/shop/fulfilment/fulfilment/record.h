@@ -125,7 +125,9 @@ struct Record {
   std::vector<UnmatchedRefund> unmatched_refunds;
   std::vector<Dispute> disputes;
   std::vector<Withdrawal> withdrawals;
-  int64_t written_off_minor = 0;  // The part of the total that was never captured.
+  int64_t written_off_minor = 0;            // The part of the total that was never captured.
+  std::optional<shop::Seller> seller = {};  // At the time of the order.
+  bool hidden = false;                      // A trial order of a shop that is live.
 };
 
 // What is left to ship, return and refund of an order (docs/protocol.md B1, B6). All functions are

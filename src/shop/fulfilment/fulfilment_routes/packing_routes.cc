@@ -189,18 +189,13 @@ constexpr api::Route kExportSales{
     .summary = "Export sales and refunds as CSV",
     .description =
         "Returns one row per sale or refund and tax rate, without personal data. A sale is dated "
-        "by its payment and a refund by its creation, both in UTC. docs/fulfilment.md describes "
-        "the columns.",
+        "by its payment and a refund by its creation, in the shop's time zone. "
+        "docs/fulfilment.md describes the columns.",
     .scope = operators::kRead,
     .audit = "sales.export",
-    .parameters = {{.name = "from",
-                    .schema = kDateSchema,
-                    .description = "The first day, in UTC.",
-                    .required = true},
-                   {.name = "to",
-                    .schema = kDateSchema,
-                    .description = "The last day, in UTC.",
-                    .required = true}},
+    .parameters =
+        {{.name = "from", .schema = kDateSchema, .description = "The first day.", .required = true},
+         {.name = "to", .schema = kDateSchema, .description = "The last day.", .required = true}},
     .responses = {{.status = 200,
                    .description = "All sales and refunds of the period.",
                    .headers = {"Content-Disposition"},
@@ -209,15 +204,16 @@ constexpr api::Route kExportSales{
     .problems = {"action_refused"},
 };
 
-api::Result send_sales_export(api::Call& call) {
+api::Result send_sales_export(const CurrentShop& current_shop, api::Call& call) {
+  const std::string time_zone = current_shop().settings->time_zone;
   const http::Request& request = call.request();
   std::vector<http::ProblemError> errors;
-  const auto range = ordering_routes::parse_date_range(request, errors);
+  const auto range = ordering_routes::parse_date_range(request, time_zone, errors);
   for (const std::string name : {"from", "to"})
     if (!request.query_value(name)) errors.push_back({"query:" + name, "required", "Required."});
   if (!errors.empty()) return api::problem("invalid_parameter", "", errors);
   auto file = documents::export_sales(call.pool(), range.from_ms.value(), range.until_ms.value(),
-                                      call.deadline_after(kSalesExportTimeoutMs));
+                                      time_zone, call.deadline_after(kSalesExportTimeoutMs));
   if (absl::IsOutOfRange(file.status())) {
     return api::problem("action_refused",
                         base::str(file.status().message()) + " Export shorter periods.");
@@ -267,7 +263,7 @@ void add_packing_routes(api::Routes& routes, const CurrentShop& current_shop) {
   routes.add(kGetPickList, show_packing_page, current_shop, &documents::pick_list_html);
   routes.add(kGetPackingSlips, show_packing_page, current_shop, &documents::packing_slips_html);
   routes.add(kGetAdminReceipt, show_admin_receipt, current_shop);
-  routes.add(kExportSales, send_sales_export);
+  routes.add(kExportSales, send_sales_export, current_shop);
 }
 
 }  // namespace bookstore::fulfilment_routes

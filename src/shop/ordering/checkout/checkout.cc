@@ -259,6 +259,7 @@ std::variant<orders::Claim, Response> Checkout::price_order(
   claim.voucher_code = order.terms.voucher_code;
   claim.voucher_unlimited = order.voucher_unlimited;
   claim.terms = std::move(order.terms);
+  claim.accounting = std::move(order.accounting);
   claim.lease_ms = config_.lease_ms;
   if (lookup.key) {
     claim.replaces = {lookup.key->order_id, lookup.key->attempt,

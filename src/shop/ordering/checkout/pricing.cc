@@ -75,6 +75,9 @@ PricingError error_of_refusal(shop::Refusal refusal, const CartRequest& request,
           request.address_pointer + "/region", "region_required",
           std::string(request.region.empty() ? "" : "This region is not recognised. ") +
               "Enter the name or code of the state or province. The tax depends on it.");
+    case Refusal::kPostalCodeRequired:
+      return invalid_field(request.address_pointer + "/postal_code", "postal_code_required",
+                           "Enter the whole postal code. The tax depends on it.");
     case Refusal::kCurrencyNotAccepted:
       return invalid_field(
           "/items", "currency_not_accepted",
@@ -111,7 +114,7 @@ std::optional<PricingError> apply_rules(const CartRequest& request,
                                         const std::map<std::string, CataloguePrice>& prices,
                                         const PricingRules& rules, PricedOrder& priced) {
   shop::Cart cart{.currency = priced.total.currency,
-                  .destination = {request.country, request.region}};
+                  .destination = {request.country, request.region, request.postal_code}};
   if (request.shipping_class) cart.shipping_class = orders::to_text(*request.shipping_class);
   if (!request.voucher.empty())
     cart.voucher = rules.voucher.value_or(shop::Voucher{.disabled = true});
@@ -122,16 +125,20 @@ std::optional<PricingError> apply_rules(const CartRequest& request,
   auto result = shop::price_cart(rules.settings, rules.provider, cart, rules.now_ms);
   if (const auto* refusal = std::get_if<shop::Refusal>(&result))
     return error_of_refusal(*refusal, request, cart);
-  auto& [breakdown, delivery, options, tax_country] = std::get<shop::PricedCart>(result);
+  auto& [breakdown, delivery, options, jurisdiction] = std::get<shop::PricedCart>(result);
   for (size_t i = 0; i < priced.lines.size(); ++i) {
     const shop::LineParts& parts = breakdown.lines[i];
-    priced.lines[i].parts = {parts.discount_minor,       parts.rate_basis_points,
+    priced.lines[i].parts = {parts.discount_minor,       parts.rate_millipercent,
                              parts.goods.gross_minor,    parts.goods.tax_minor,
                              parts.delivery.gross_minor, parts.delivery.tax_minor};
   }
   priced.total.minor = breakdown.total_minor;
-  priced.terms = {rules.settings.prices_include_tax, tax_country, delivery.days_min,
+  priced.terms = {rules.settings.prices_include_tax, jurisdiction.country, delivery.days_min,
                   delivery.days_max, cart.voucher ? cart.voucher->code : ""};
+  priced.accounting = {.live = rules.provider == shop::PaymentProvider::kStripeLive,
+                       .seller = shop::encode_seller(rules.settings.seller),
+                       .tax_region = jurisdiction.region,
+                       .tax_jurisdiction = jurisdiction.name};
   priced.shipping_class = delivery.shipping_class;
   priced.delivery_options = std::move(options);
   priced.voucher_unlimited = cart.voucher && !cart.voucher->uses_max;

@@ -31,6 +31,7 @@ struct PricedOrder {
   std::string shipping_class;
   std::vector<shop::DeliveryOption> delivery_options;
   bool voucher_unlimited = false;
+  orders::Accounting accounting = {};
 };
 
 // The reason that a request cannot be priced: a code from api/problem_kinds.cc and the offending

@@ -26,7 +26,7 @@ class QuotedCheckout : public RunnerTest {
   static shop::Settings with_delivery_price(int64_t price_minor) {
     shop::Settings settings = settings_without_charges();
     settings.prices_include_tax = false;
-    settings.tax_rates[0].rate_basis_points = 1'000;
+    settings.tax_rates[0].rate_millipercent = 10'000;
     settings.zones[0].methods = {{"standard", 2, 4, {{"EUR", {price_minor}}}}};
     return settings;
   }

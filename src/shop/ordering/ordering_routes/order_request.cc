@@ -3,6 +3,7 @@
 #include "absl/time/civil_time.h"
 #include "api/request_headers.h"
 #include "checkout/api/response.h"
+#include "i18n/locale_data.h"
 
 namespace bookstore::ordering_routes {
 namespace {
@@ -12,13 +13,15 @@ constexpr size_t kNameMax = 100;
 
 // Returns the start of the day that lies `days_later` after the parameter's date.
 std::optional<base::WallMs> parse_day(const http::Request& request, const std::string& name,
-                                      int days_later, std::vector<http::ProblemError>& errors) {
+                                      int days_later, const std::string& time_zone,
+                                      std::vector<http::ProblemError>& errors) {
   const auto text = request.query_value(name);
   if (!text) return std::nullopt;
   absl::CivilDay day;
   if (text->size() == 10 && absl::ParseCivilTime(*text, &day) && day.year() >= 1970 &&
       absl::FormatCivilTime(day) == *text) {
-    return (day + days_later - absl::CivilDay(1970, 1, 1)) * 86'400'000;
+    return i18n::from_local_ms(time_zone,
+                               (day + days_later - absl::CivilDay(1970, 1, 1)) * 86'400'000);
   }
   errors.push_back({"query:" + name, "invalid", "Must be a date such as 2026-03-31."});
   return std::nullopt;
@@ -75,8 +78,10 @@ void parse_pagination(const api::Call& call, std::string& after, size_t& limit,
   limit = static_cast<size_t>(*number);
 }
 
-DateRange parse_date_range(const http::Request& request, std::vector<http::ProblemError>& errors) {
-  const DateRange range{parse_day(request, "from", 0, errors), parse_day(request, "to", 1, errors)};
+DateRange parse_date_range(const http::Request& request, const std::string& time_zone,
+                           std::vector<http::ProblemError>& errors) {
+  const DateRange range{parse_day(request, "from", 0, time_zone, errors),
+                        parse_day(request, "to", 1, time_zone, errors)};
   if (range.from_ms && range.until_ms && *range.until_ms <= *range.from_ms)
     errors.push_back({"query:to", "out_of_range", "Must not be before `from`."});
   return range;

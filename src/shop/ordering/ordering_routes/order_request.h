@@ -65,7 +65,7 @@ void parse_pagination(const api::Call& call, std::string& after, size_t& limit,
 // The schema of the parameters `from` and `to`.
 inline constexpr std::string_view kDateSchema = R"({"type": "string", "format": "date"})";
 
-// A period of whole days in UTC. An unset bound is open.
+// A period of whole days. An unset bound is open.
 struct DateRange {
   std::optional<base::WallMs> from_ms;   // The start of the first day.
   std::optional<base::WallMs> until_ms;  // The start of the day after the last.
@@ -73,7 +73,8 @@ struct DateRange {
 
 // Parses the optional query parameters `from` and `to`, which are inclusive dates such as
 // 2026-03-31. Appends invalid parameters to `errors`.
-DateRange parse_date_range(const http::Request& request, std::vector<http::ProblemError>& errors);
+DateRange parse_date_range(const http::Request& request, const std::string& time_zone,
+                           std::vector<http::ProblemError>& errors);
 
 // --- The body ---
 

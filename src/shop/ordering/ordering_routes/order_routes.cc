@@ -73,7 +73,8 @@ std::string read_fulfilment_filter(const http::Request& request,
   return "";
 }
 
-absl::StatusOr<orders::ListQuery> read_list_query(const api::Call& call) {
+absl::StatusOr<orders::ListQuery> read_list_query(const api::Call& call,
+                                                  const std::string& time_zone) {
   const http::Request& request = call.request();
   orders::ListQuery query;
   std::vector<http::ProblemError> errors;
@@ -91,7 +92,7 @@ absl::StatusOr<orders::ListQuery> read_list_query(const api::Call& call) {
     }
   }
   query.fulfilment = read_fulfilment_filter(request, errors);
-  const DateRange placed = parse_date_range(request, errors);
+  const DateRange placed = parse_date_range(request, time_zone, errors);
   query.from_ms = placed.from_ms;
   query.until_ms = placed.until_ms;
   parse_pagination(call, query.after, query.limit, errors);
@@ -114,8 +115,9 @@ constexpr api::Route kListOrders{
          "shipped", "canceled"]})",
                     "Returns only completed orders with this fulfilment status."},
                    {"from", kDateSchema,
-                    "Returns only orders placed on or after this day, in UTC."},
-                   {"to", kDateSchema, "Returns only orders placed on or before this day, in UTC."},
+                    "Returns only orders placed on or after this day, in the shop's time zone."},
+                   {"to", kDateSchema,
+                    "Returns only orders placed on or before this day, in the shop's time zone."},
                    {"q", R"({"type": "string", "minLength": 2, "maxLength": 200})",
                     "Searches by customer (part of the name, or the full e-mail address) or by "
                     "order id (the full id or a suffix). Results are sorted newest first. A search "
@@ -126,8 +128,9 @@ constexpr api::Route kListOrders{
     .responses = {{200, "A page of results.", "OrderList"}},
 };
 
-absl::StatusOr<json::Object> show_order_list(api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(orders::ListQuery query, read_list_query(call));
+absl::StatusOr<json::Object> show_order_list(const Services& services, api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(orders::ListQuery query,
+                             read_list_query(call, services.settings.current()->time_zone));
   const size_t page_size = query.limit++;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto list,
                              orders::list_orders(call.pool(), query, call.deadline()));
@@ -426,7 +429,7 @@ api::Result resolve_order(const Services& services, api::Call& call) {
 }  // namespace
 
 void add_order_routes(api::Routes& routes, const Services& services) {
-  routes.add(kListOrders, show_order_list);
+  routes.add(kListOrders, show_order_list, services);
   routes.add(kGetAdminOrder, show_order, services);
   routes.add(kApproveOrder, approve_order, services);
   routes.add(kDeclineOrder, decline_order, services);

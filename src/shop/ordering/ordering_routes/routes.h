@@ -26,6 +26,7 @@ struct Services {
   const checkout::HmacKeys& keys;
   CheckoutStats& checkout_stats;
   SubscriptionRegistry& subscriptions;
+  const shop::ActiveSettings& settings;
   shop::PaymentProvider provider;
   std::vector<std::string> languages;  // Those of the buyers' e-mails and documents.
 };

@@ -78,6 +78,7 @@ json::Object shop_json(const catalogue_routes::Storefront& storefront,
   return {{"seller", documents::seller_json(settings->seller)},
           {"example", settings->example},
           {"prices_include_tax", settings->prices_include_tax},
+          {"time_zone", settings->time_zone},
           {"countries", std::move(countries)},
           {"legal_pages", std::move(pages)},
           {"payment", std::move(payment)}};

@@ -47,19 +47,23 @@ constexpr Statement kInsertOrders{
     "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address, "
     "shipping_class, currency, total_minor, customer_id, shipping_address, recovery_hash, "
-    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language) "
+    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language, "
+    "live, seller, tax_region, tax_jurisdiction) "
     "SELECT order_id, 'received', 1, 1, now() + lease_ms * interval '1 millisecond', "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address::text[], "
     "shipping_class, currency, total_minor, customer_id, shipping_address::text[], "
     "nullif(recovery_hash, ''), voucher_code, "
-    "tax_included = 1, tax_country, delivery_days_min, delivery_days_max, language "
+    "tax_included = 1, tax_country, delivery_days_min, delivery_days_max, language, "
+    "live = 1, seller, tax_region, tax_jurisdiction "
     "FROM unnest($1::text[], $2::bigint[], $3::bytea[], $4::bytea[], $5::text[], $6::text[], "
     "$7::bytea[], $8::text[], $9::text[], $10::text[], $11::bigint[], $12::text[], $13::text[], "
     "$14::bytea[], $15::text[], $16::int[], $17::text[], $18::int[], $19::int[], "
-    "$20::text[]) AS claim(order_id, lease_ms, key_hash, fingerprint, customer_name, "
+    "$20::text[], $21::int[], $22::text[], $23::text[], $24::text[]) "
+    "AS claim(order_id, lease_ms, key_hash, fingerprint, customer_name, "
     "customer_email, customer_key, billing_address, shipping_class, currency, total_minor, "
     "customer_id, shipping_address, recovery_hash, "
-    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language) "
+    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language, "
+    "live, seller, tax_region, tax_jurisdiction) "
     "RETURNING now()"};
 
 constexpr postgres::JoinedStatement kInsertLines{
@@ -164,7 +168,11 @@ std::vector<Param> order_params(Claims claims) {
           column(claims, [](const Claim& claim) { return claim.terms.tax_country; }),
           terms_column(claims, &PriceTerms::delivery_days_min),
           terms_column(claims, &PriceTerms::delivery_days_max),
-          column(claims, [](const Claim& claim) { return text_or_null(claim.language); })};
+          column(claims, [](const Claim& claim) { return text_or_null(claim.language); }),
+          column(claims, [](const Claim& claim) { return int64_t{claim.accounting.live}; }),
+          column(claims, [](const Claim& claim) { return claim.accounting.seller; }),
+          column(claims, [](const Claim& claim) { return claim.accounting.tax_region; }),
+          column(claims, [](const Claim& claim) { return claim.accounting.tax_jurisdiction; })};
 }
 
 std::vector<Param> line_params(Claims claims) {
@@ -189,7 +197,7 @@ std::vector<Param> line_params(Claims claims) {
           prices,
           conditions,
           parts_column(claims, &LineParts::discount_minor),
-          parts_column(claims, &LineParts::rate_basis_points),
+          parts_column(claims, &LineParts::rate_millipercent),
           parts_column(claims, &LineParts::goods_minor),
           parts_column(claims, &LineParts::goods_tax_minor),
           parts_column(claims, &LineParts::delivery_minor),

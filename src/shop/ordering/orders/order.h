@@ -19,7 +19,7 @@ namespace bookstore::orders {
 // goods and delivery of all lines sum to the order's total.
 struct LineParts {
   int64_t discount_minor = 0;
-  int32_t rate_basis_points = 0;
+  int32_t rate_millipercent = 0;
   int64_t goods_minor = 0;  // After the discount, including goods_tax_minor.
   int64_t goods_tax_minor = 0;
   int64_t delivery_minor = 0;  // Including delivery_tax_minor.
@@ -35,6 +35,13 @@ struct PriceTerms {
   uint32_t delivery_days_max = 0;
   std::string voucher_code = {};  // Empty if there is none. Stored from Claim::voucher_code.
   friend bool operator==(const PriceTerms&, const PriceTerms&) = default;
+};
+
+// What an order stores for receipts and the sales export.
+struct Accounting {
+  bool live = false;                         // It is paid with real money.
+  std::string seller;                        // The result of shop::encode_seller().
+  std::string tax_region, tax_jurisdiction;  // See shop::Jurisdiction.
 };
 
 // One order line. The price is the catalogue price when the order was created and never changes.

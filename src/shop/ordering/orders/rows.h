@@ -21,10 +21,10 @@ inline std::optional<std::string> text_or_null(const std::string& text) {
 
 // The columns of a Line.
 inline constexpr char kLineColumns[] = R"(
-  book_id, title, quantity, unit_price_minor, condition, discount_minor, rate_basis_points,
+  book_id, title, quantity, unit_price_minor, condition, discount_minor, rate_millipercent,
   goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor )";
 BOOST_DESCRIBE_STRUCT(LineParts, (),
-                      (discount_minor, rate_basis_points, goods_minor, goods_tax_minor,
+                      (discount_minor, rate_millipercent, goods_minor, goods_tax_minor,
                        delivery_minor, delivery_tax_minor))
 BOOST_DESCRIBE_STRUCT(Line, (), (book_id, title, quantity, unit_price_minor, condition, parts))
 

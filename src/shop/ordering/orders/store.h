@@ -108,6 +108,7 @@ struct Claim {
   bool voucher_unlimited = false;
   PriceTerms terms = {};
   std::string language = {};  // Of the shopper (ISO 639). Empty if unknown.
+  Accounting accounting = {};
 };
 
 // Returns true if Store::claim() failed because the voucher has no use left. That includes a

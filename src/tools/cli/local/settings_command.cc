@@ -93,15 +93,18 @@ void print_tax_rates(const shop::Settings& settings, terminal::Console& console)
   std::map<std::tuple<base::WallMs, std::string, int32_t>, std::vector<std::string>> places;
   for (const shop::TaxRate& rate : settings.tax_rates) {
     const std::string bindings = rate.bindings.empty() ? "all" : absl::StrJoin(rate.bindings, ", ");
-    places[{rate.valid_from_ms, bindings, rate.rate_basis_points}].push_back(
-        rate.region.empty() ? rate.country : rate.country + "-" + rate.region);
+    std::string place = rate.region.empty() ? rate.country : rate.country + "-" + rate.region;
+    if (!rate.name.empty()) place += " " + rate.name;
+    if (!rate.postal_prefixes.empty())
+      place += " (" + absl::StrJoin(rate.postal_prefixes, ", ") + ")";
+    places[{rate.valid_from_ms, bindings, rate.rate_millipercent}].push_back(place);
   }
   std::vector<std::vector<terminal::Cell>> rows;
   for (const auto& [key, codes] : places) {
-    const auto& [valid_from_ms, bindings, basis_points] = key;
+    const auto& [valid_from_ms, bindings, millipercent] = key;
     rows.push_back({{base::format_rfc3339(valid_from_ms)},
                     {bindings},
-                    {absl::StrCat(basis_points / 100.0, "%")},
+                    {absl::StrCat(millipercent / 1'000.0, "%")},
                     {absl::StrJoin(codes, " ")}});
   }
   console.table({"valid from", "bindings", "tax", "places"}, rows);
@@ -125,7 +128,8 @@ void print_settings(const shop::Settings& settings, terminal::Console& console) 
   print_tax_rates(settings, console);
   console.line("");
   console.line(absl::StrCat("seller: ", settings.seller.name, "; prices ",
-                            settings.prices_include_tax ? "include" : "exclude", " tax"));
+                            settings.prices_include_tax ? "include" : "exclude", " tax; time zone ",
+                            settings.time_zone));
   for (const std::string_view id : shop::kLegalPageIds) {
     const auto page = settings.legal_pages.find(std::string(id));
     std::vector<std::string> languages;

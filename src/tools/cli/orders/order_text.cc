@@ -69,9 +69,9 @@ std::string taxes_of(const json::Value& order) {
   std::string text;
   for (const json::Value& tax : taxes->get_array()) {
     const json::Value* rate = at(tax, "/rate_basis_points");
-    if (rate == nullptr || !rate->is_int64()) continue;
+    if (rate == nullptr || !rate->is_number()) continue;
     absl::StrAppend(&text, text.empty() ? "" : ", ", money_of(at(tax, "/tax")), " at ",
-                    static_cast<double>(rate->get_int64()) / 100, "%");
+                    rate->to_number<double>() / 100, "%");
   }
   const json::Value* included = at(order, "/totals/tax_included");
   return text + " (" + text_of(at(order, "/totals/tax_country")) +

@@ -17,7 +17,7 @@ json::Object amount_json(const std::string& currency, int64_t minor) {
 json::Object line_parts_json(const orders::LineParts& parts, const std::string& currency) {
   json::Object object;
   object["discount"] = amount_json(currency, parts.discount_minor);
-  object["rate_basis_points"] = parts.rate_basis_points;
+  object["rate_basis_points"] = parts.rate_millipercent / 10.0;
   object["goods"] = amount_json(currency, parts.goods_minor);
   object["goods_tax"] = amount_json(currency, parts.goods_tax_minor);
   object["delivery"] = amount_json(currency, parts.delivery_minor);
@@ -34,7 +34,7 @@ json::Object totals_json(const std::vector<orders::Line>& lines, const money::Mo
     items_minor += line.unit_price_minor * line.quantity;
     discount_minor += parts.discount_minor;
     delivery_minor += parts.delivery_minor - (terms.tax_included ? 0 : parts.delivery_tax_minor);
-    shop::Part& at_rate = by_rate[parts.rate_basis_points];
+    shop::Part& at_rate = by_rate[parts.rate_millipercent];
     at_rate.gross_minor += parts.goods_minor + parts.delivery_minor;
     at_rate.tax_minor += parts.goods_tax_minor + parts.delivery_tax_minor;
   }
@@ -42,7 +42,7 @@ json::Object totals_json(const std::vector<orders::Line>& lines, const money::Mo
   for (const auto& [rate, sum] : by_rate) {
     tax_minor += sum.tax_minor;
     taxes.push_back(
-        json::Object{{"rate_basis_points", rate},
+        json::Object{{"rate_basis_points", rate / 10.0},
                      {"net", amount_json(total.currency, sum.gross_minor - sum.tax_minor)},
                      {"tax", amount_json(total.currency, sum.tax_minor)}});
   }

@@ -162,6 +162,7 @@ void read_quote_destination(FieldReader& body, CartRequest& cart) {
   address->reject_unknown_fields();
   cart.country = read.country;
   cart.region = read.region;
+  cart.postal_code = read.postal_code;
   if (cart.country.empty()) return;
   for (const auto& error : validation::check_address({.country = cart.country})) {
     if (error.pointer == "/country")
@@ -309,9 +310,13 @@ std::variant<CartRequest, BadRequest> parse_quote_request(std::string_view body)
 CartRequest cart_request_of(const CheckoutRequest& request) {
   const auto& gift = request.shipping_address;
   const orders::Address& destination = gift ? gift->address : request.billing_address;
-  return {request.items,          destination.country,
-          destination.region,     gift ? "/shipping_address" : "/billing_address",
-          request.shipping_class, request.voucher,
+  return {request.items,
+          destination.country,
+          destination.region,
+          destination.postal_code,
+          gift ? "/shipping_address" : "/billing_address",
+          request.shipping_class,
+          request.voucher,
           request.expected_total};
 }
 

@@ -55,7 +55,8 @@ struct CartRequest {
   std::vector<Item> items;
   std::string country = {};  // Of the destination.
   std::string region = {};
-  std::string address_pointer = "/shipping_address";  // The request field that has these two.
+  std::string postal_code = {};
+  std::string address_pointer = "/shipping_address";  // The request field that has these three.
   std::optional<orders::ShippingClass> shipping_class = {};  // Empty: the destination's default.
   std::string voucher = {};
   std::optional<money::Money> expected_total = {};

@@ -11,6 +11,7 @@ namespace {
 __extension__ using WideAmount = __int128;
 
 constexpr int64_t kWholeBasisPoints = 10'000;
+constexpr int64_t kWholeMillipercent = 100'000;
 
 WideAmount sum_of_amounts(std::span<const int64_t> amounts) {
   return std::accumulate(amounts.begin(), amounts.end(), WideAmount{0});
@@ -39,13 +40,13 @@ bool add_tax_at_rate(std::vector<LineParts>& lines, int32_t rate, bool prices_in
   std::vector<int64_t> amounts;
   for (Part LineParts::*member : {&LineParts::goods, &LineParts::delivery}) {
     for (LineParts& line : lines) {
-      if (line.rate_basis_points != rate) continue;
+      if (line.rate_millipercent != rate) continue;
       parts.push_back(&(line.*member));
       amounts.push_back(parts.back()->gross_minor);
     }
   }
   const WideAmount tax = divide_half_up(sum_of_amounts(amounts) * rate,
-                                        kWholeBasisPoints + (prices_include_tax ? rate : 0));
+                                        kWholeMillipercent + (prices_include_tax ? rate : 0));
   if (tax > kAmountMaxMinor) return false;
   const std::vector<int64_t> shares = split(static_cast<int64_t>(tax), amounts);
   for (size_t i = 0; i < parts.size(); ++i) {
@@ -59,8 +60,8 @@ bool add_tax_at_rate(std::vector<LineParts>& lines, int32_t rate, bool prices_in
 bool add_tax(Breakdown& order, bool prices_include_tax) {
   std::vector<int32_t> rates;
   for (const LineParts& line : order.lines) {
-    if (std::find(rates.begin(), rates.end(), line.rate_basis_points) == rates.end())
-      rates.push_back(line.rate_basis_points);
+    if (std::find(rates.begin(), rates.end(), line.rate_millipercent) == rates.end())
+      rates.push_back(line.rate_millipercent);
   }
   for (const int32_t rate : rates) {
     if (!add_tax_at_rate(order.lines, rate, prices_include_tax)) return false;
@@ -132,7 +133,7 @@ std::optional<Breakdown> break_down(std::span<const TaxedLine> lines, const Disc
   const std::vector<int64_t> deliveries =
       split(order.delivery_minor, goods_minor > 0 ? goods : amounts);
   for (size_t i = 0; i < lines.size(); ++i)
-    order.lines.push_back({discounts[i], lines[i].rate_basis_points, {goods[i]}, {deliveries[i]}});
+    order.lines.push_back({discounts[i], lines[i].rate_millipercent, {goods[i]}, {deliveries[i]}});
   if (!add_tax(order, prices_include_tax)) return std::nullopt;
   return order;
 }
@@ -218,6 +219,7 @@ std::variant<PricedCart, Refusal> price_cart(const Settings& settings, PaymentPr
   const Zone* zone = zone_for(settings, to.country);
   if (zone == nullptr) return Refusal::kCountryNotServed;
   if (needs_region(settings, *zone, to)) return Refusal::kRegionRequired;
+  if (needs_postal_code(settings, *zone, to)) return Refusal::kPostalCodeRequired;
   const auto lines = taxed_lines_of(settings, *zone, cart, now_ms);
   if (!lines) return Refusal::kCountryNotServed;
   Discount discount;
@@ -236,9 +238,8 @@ std::variant<PricedCart, Refusal> price_cart(const Settings& settings, PaymentPr
   auto order = break_down(*lines, discount, {delivery->price_minor}, settings.prices_include_tax);
   if (!order || order->total_minor > limits->max_minor) return Refusal::kTotalTooLarge;
   if (order->total_minor < limits->min_minor) return Refusal::kTotalBelowMinimum;
-  return PricedCart{
-      *std::move(order), *delivery, std::move(options),
-      zone->tax_country == TaxCountry::kSeller ? settings.seller.country : to.country};
+  return PricedCart{*std::move(order), *delivery, std::move(options),
+                    jurisdiction_of(settings, *zone, to, now_ms)};
 }
 
 }  // namespace bookstore::shop

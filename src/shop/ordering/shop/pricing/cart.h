@@ -17,7 +17,7 @@
 namespace bookstore::shop {
 
 // The arithmetic of an order's total (ADR 88). Amounts are integers in minor units and are never
-// negative. Rates are in basis points. Products have 128 bits. All functions are pure.
+// negative. Products have 128 bits. All functions are pure.
 
 // The largest amount in a Breakdown. Every JSON client reads integers up to this one exactly.
 inline constexpr int64_t kAmountMaxMinor = int64_t{1} << 53;
@@ -41,7 +41,7 @@ struct Part {
 struct TaxedLine {
   int64_t unit_price_minor = 0;  // Above 0.
   uint32_t quantity = 0;         // Above 0.
-  int32_t rate_basis_points = 0;
+  int32_t rate_millipercent = 0;
   bool eligible = true;  // The discount applies to this line.
 };
 
@@ -53,7 +53,7 @@ struct Discount {
 
 struct LineParts {
   int64_t discount_minor = 0;
-  int32_t rate_basis_points = 0;
+  int32_t rate_millipercent = 0;
   Part goods;     // After the discount.
   Part delivery;  // The line's share, which is taxed at the line's rate.
 };
@@ -114,13 +114,14 @@ struct PricedCart {
   Breakdown breakdown;
   DeliveryOption delivery;              // The selected one.
   std::vector<DeliveryOption> options;  // The cheapest is first.
-  std::string tax_country;
+  Jurisdiction jurisdiction;
 };
 
 // The reasons for which a cart has no price.
 enum class Refusal : uint8_t {
   kCountryNotServed,  // No zone has the country, or the destination has no tax rate.
   kRegionRequired,
+  kPostalCodeRequired,
   kCurrencyNotAccepted,  // By the provider, or by every delivery method of the zone.
   kShippingClassUnavailable,
   kVoucherUnknown,  // Also for a disabled voucher.

@@ -46,16 +46,16 @@ void expect_figures(const Breakdown& order, bool prices_include_tax, const Figur
 }
 
 Breakdown order_with_two_rates() {
-  return breakdown_of({{1'490, 2, 700}, {1'299, 1, 1'900}}, {0, 1'000}, {495}, kIncluded);
+  return breakdown_of({{1'490, 2, 7'000}, {1'299, 1, 19'000}}, {0, 1'000}, {495}, kIncluded);
 }
 
 TEST(WorkedExample, DeliveryIsSplitOverLines) {
-  expect_figures(breakdown_of({{940, 1, 700}, {949, 2, 700}}, {}, {395}, kIncluded), kIncluded,
+  expect_figures(breakdown_of({{940, 1, 7'000}, {949, 2, 7'000}}, {}, {395}, kIncluded), kIncluded,
                  {{0, 0}, {131, 264}, {62, 124, 9, 17}, 3'233});
 }
 
 TEST(WorkedExample, TiedRemainderGoesToEarlierLine) {
-  const TaxedLine line{999, 1, 900};
+  const TaxedLine line{999, 1, 9'000};
   expect_figures(breakdown_of({line, line, line}, {1'000}, {290}, kIncluded), kIncluded,
                  {{334, 333, 333}, {96, 97, 97}, {55, 55, 55, 8, 8, 8}, 2'287});
 }
@@ -66,18 +66,18 @@ TEST(WorkedExample, DeliveryShareHasRateOfItsLine) {
 }
 
 TEST(WorkedExample, ExcludedTaxIsAddedAfterDiscount) {
-  expect_figures(breakdown_of({{1'995, 3, 550}, {505, 1, 2'000}}, {500}, {650}, kExcluded),
+  expect_figures(breakdown_of({{1'995, 3, 5'500}, {505, 1, 20'000}}, {500}, {650}, kExcluded),
                  kExcluded, {{461, 39}, {599, 51}, {304, 93, 33, 10}, 7'080});
 }
 
 TEST(WorkedExample, FreeThresholdAppliesAfterDiscountOfEligibleLines) {
-  expect_figures(breakdown_of({{2'200, 1, 1'000, false}, {1'450, 1, 1'000}}, {0, 1'500},
+  expect_figures(breakdown_of({{2'200, 1, 10'000, false}, {1'450, 1, 10'000}}, {0, 1'500},
                               {490, 3'500}, kIncluded),
                  kIncluded, {{0, 218}, {314, 176}, {200, 112, 29, 16}, 3'922});
 }
 
 TEST(WorkedExample, RefundsOfSingleCopiesSumToLine) {
-  const Breakdown order = breakdown_of({{1'000, 3, 700}}, {100}, {395}, kIncluded);
+  const Breakdown order = breakdown_of({{1'000, 3, 7'000}}, {100}, {395}, kIncluded);
   expect_figures(order, kIncluded, {{100}, {395}, {190, 26}, 3'295});
   std::vector<Part> left = parts_of(order);
   EXPECT_EQ(refund_units(left[0], 1, 3), (Part{967, 63}));
@@ -96,7 +96,7 @@ TEST(WorkedExample, RefundByAmountReducesLaterRefundOfLine) {
 
 TEST(WorkedExample, YenAreRoundedToWholeUnits) {
   const Breakdown order =
-      breakdown_of({{795, 3, 1'000}, {1'234, 1, 1'000}}, {0, 500}, {520}, kExcluded);
+      breakdown_of({{795, 3, 10'000}, {1'234, 1, 10'000}}, {0, 500}, {520}, kExcluded);
   expect_figures(order, kExcluded, {{119, 62}, {343, 177}, {227, 117, 34, 18}, 4'354});
   EXPECT_EQ(refund_units(parts_of(order)[0], 1, 3), (Part{831, 76}));
 }
@@ -110,21 +110,21 @@ TEST(PriceParts, PercentageDiscountIsRoundedHalfUp) {
 
 // Source: github.com/vendurehq/vendure/issues/3091
 TEST(PriceParts, PercentageDiscountIsNotRoundedPerCopy) {
-  const Breakdown order = breakdown_of({{39'900, 25, 2'100}}, {0, 1'000}, {}, kIncluded);
+  const Breakdown order = breakdown_of({{39'900, 25, 21'000}}, {0, 1'000}, {}, kIncluded);
   EXPECT_EQ(order.discount_minor, 99'750);
   EXPECT_EQ(order.total_minor, 897'750);
 }
 
 // Source: github.com/vendurehq/vendure/issues/2662
 TEST(PriceParts, IncludedTaxIsNotRoundedPerCopy) {
-  const Breakdown order = breakdown_of({{3'823, 10, 2'000}}, {}, {}, kIncluded);
+  const Breakdown order = breakdown_of({{3'823, 10, 20'000}}, {}, {}, kIncluded);
   EXPECT_EQ(order.total_minor, 38'230);
   EXPECT_EQ(order.tax_minor, 6'372);
 }
 
 // Source: github.com/vendurehq/vendure/issues/1237
 TEST(PriceParts, AmountDiscountIncludesTaxIfPricesDo) {
-  EXPECT_EQ(breakdown_of({{3'000, 1, 2'000}}, {1'000}, {}, kIncluded).total_minor, 2'000);
+  EXPECT_EQ(breakdown_of({{3'000, 1, 20'000}}, {1'000}, {}, kIncluded).total_minor, 2'000);
 }
 
 TEST(PriceParts, DeliveryOfFreeGoodsIsSplitByListPrice) {
@@ -139,7 +139,7 @@ TEST(PriceParts, DeliveryCostsFloorFromThreshold) {
 }
 
 TEST(PriceParts, AmountAboveLimitHasNoBreakdown) {
-  const std::vector<TaxedLine> largest = {{kAmountMaxMinor, 1, 700}};
+  const std::vector<TaxedLine> largest = {{kAmountMaxMinor, 1, 7'000}};
   EXPECT_EQ(breakdown_of(largest, {}, {}, kIncluded).total_minor, kAmountMaxMinor);
   EXPECT_FALSE(break_down(largest, {}, {}, kExcluded));
   EXPECT_FALSE(break_down(largest, {}, {1}, kIncluded));
@@ -154,7 +154,7 @@ struct RandomCart {
     };
     // Small amounts cause ties and zeros. Large ones need 128-bit products.
     const int64_t scale = std::array<int64_t, 3>{5, 5'000, 1'000'000'000'000}[random.below(3)];
-    constexpr std::array kRates = {0, 550, 700, 1'900, 2'700};
+    constexpr std::array kRates = {0, 5'500, 7'000, 8'875, 19'000, 27'000};
     for (int64_t count = 1 + below(6); count > 0; --count) {
       lines.push_back({1 + below(scale), static_cast<uint32_t>(1 + below(below(2) ? 3 : 99)),
                        kRates[random.below(kRates.size())], below(4) != 0});
@@ -188,14 +188,14 @@ const char* violated_property(const RandomCart& cart, const Breakdown& order) {
     discount += line.discount_minor;
     for (const Part& part : {line.goods, line.delivery}) {
       if (part.tax_minor < 0 || part.tax_minor > part.gross_minor) return "tax within its part";
-      by_rate[line.rate_basis_points].gross_minor += part.gross_minor;
-      by_rate[line.rate_basis_points].tax_minor += part.tax_minor;
+      by_rate[line.rate_millipercent].gross_minor += part.gross_minor;
+      by_rate[line.rate_millipercent].tax_minor += part.tax_minor;
     }
   }
   Part all;
   for (const auto& [rate, sum] : by_rate) {
     const int64_t listed = sum.gross_minor - (cart.included ? 0 : sum.tax_minor);
-    if (sum.tax_minor != rounded_share(listed, rate, 10'000 + (cart.included ? rate : 0)))
+    if (sum.tax_minor != rounded_share(listed, rate, 100'000 + (cart.included ? rate : 0)))
       return "tax of a rate";
     all = {all.gross_minor + sum.gross_minor, all.tax_minor + sum.tax_minor};
   }
@@ -240,10 +240,10 @@ class CartPricing : public testing::Test {
     settings_.zones = {
         {"Main", {"DE", "JP", "NO", "US"}, TaxCountry::kDestination, {express, standard}},
         {"France", {"FR"}, TaxCountry::kSeller, {express, economy}}};
-    settings_.tax_rates = {{"DE", "", {}, 700},
-                           {"DE", "", {"audio"}, 1'900},
-                           {"JP", "", {}, 1'000},
-                           {"US", "CA", {}, 725}};
+    settings_.tax_rates = {{"DE", "", {}, 7'000},
+                           {"DE", "", {"audio"}, 19'000},
+                           {"JP", "", {}, 10'000},
+                           {"US", "CA", {}, 7'250}};
   }
 
   PricedCart priced() const {
@@ -265,8 +265,8 @@ class CartPricing : public testing::Test {
 };
 
 TEST_F(CartPricing, EachLineHasRateOfItsBinding) {
-  EXPECT_EQ(priced().breakdown.lines[0].rate_basis_points, 700);
-  EXPECT_EQ(priced().breakdown.lines[1].rate_basis_points, 1'900);
+  EXPECT_EQ(priced().breakdown.lines[0].rate_millipercent, 7'000);
+  EXPECT_EQ(priced().breakdown.lines[1].rate_millipercent, 19'000);
 }
 
 TEST_F(CartPricing, DiscountBelowFreeThresholdAddsDeliveryPrice) {
@@ -286,7 +286,7 @@ TEST_F(CartPricing, ZoneWithoutStandardDeliveryDefaultsToCheapestOption) {
   EXPECT_EQ(cart.delivery.shipping_class, "economy");
   EXPECT_EQ(cart.breakdown.delivery_minor, 1);
   EXPECT_EQ(cart.delivery.free_from_minor, std::nullopt);
-  EXPECT_EQ(cart.tax_country, "DE");
+  EXPECT_EQ(cart.jurisdiction.country, "DE");
   cart_.shipping_class = "standard";
   EXPECT_EQ(refusal(), Refusal::kShippingClassUnavailable);
 }
@@ -299,7 +299,7 @@ TEST_F(CartPricing, DestinationWithoutZoneOrRateIsRefused) {
   cart_.destination = {"US", ""};
   EXPECT_EQ(refusal(), Refusal::kRegionRequired);
   cart_.destination = {"US", "CA"};
-  EXPECT_EQ(priced().breakdown.lines[0].rate_basis_points, 725);
+  EXPECT_EQ(priced().breakdown.lines[0].rate_millipercent, 7'250);
 }
 
 TEST_F(CartPricing, VoucherOutsideItsConditionsIsRefused) {
@@ -367,6 +367,32 @@ TEST_F(CartPricing, YenAreNotScaledAndUnlistedCurrencyIsRefused) {
   EXPECT_EQ(refusal(), std::nullopt);
   cart_.currency = "GBP";
   EXPECT_EQ(refusal(), Refusal::kCurrencyNotAccepted);
+}
+
+TEST_F(CartPricing, LongestPostalPrefixWinsOverTheTypedRegion) {
+  settings_.prices_include_tax = false;
+  settings_.tax_rates = {{"US", "", {}, 0},
+                         {"US", "NY", {}, 4'000},
+                         {"US", "NY", {}, 8'875, 0, "", {"100", "112"}, "City"},
+                         {"US", "NY", {}, 7'000, 0, "", {"11299"}, "County"}};
+  cart_.lines = {{"dune", "", 100'000, 1}};
+  const std::tuple<Destination, int64_t, Jurisdiction> cases[] = {
+      {{"US", "NY", "11201-1234"}, 8'875, {"US", "NY", "City"}},
+      {{"US", "NJ", "11201"}, 8'875, {"US", "NY", "City"}},
+      {{"US", "NY", "11299"}, 7'000, {"US", "NY", "County"}},
+      {{"US", "NY", "14201"}, 4'000, {"US", "NY"}},
+      {{"US", "NJ", "07030"}, 0, {"US"}}};
+  for (const auto& [destination, tax_minor, jurisdiction] : cases) {
+    cart_.destination = destination;
+    EXPECT_EQ(priced().breakdown.tax_minor, tax_minor) << destination.postal_code;
+    EXPECT_EQ(priced().jurisdiction, jurisdiction) << destination.postal_code;
+    EXPECT_EQ(have_same_charges(settings_, {"US", "NY", "10001"}, destination, kNowMs),
+              jurisdiction.name == "City");
+  }
+  for (const char* incomplete : {"", "11"}) {
+    cart_.destination = {"US", "NY", incomplete};
+    EXPECT_EQ(refusal(), Refusal::kPostalCodeRequired);
+  }
 }
 
 }  // namespace

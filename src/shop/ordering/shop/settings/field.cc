@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/civil_time.h"
 #include "base/text/clean_text.h"
+#include "i18n/locale_data.h"
 
 namespace bookstore::shop {
 namespace {
@@ -124,7 +125,7 @@ int64_t Field::decimal(int decimals, int64_t max) const {
   return 0;
 }
 
-base::WallMs Field::time_ms() const {
+base::WallMs Field::time_ms(const std::string& time_zone) const {
   toml::date_time time{};
   if (present() && node_->is_date())
     time = {node_->as_date()->get(), toml::time{}, toml::time_offset{}};
@@ -137,7 +138,8 @@ base::WallMs Field::time_ms() const {
   }
   const absl::CivilSecond utc(time.date.year, time.date.month, time.date.day, time.time.hour,
                               time.time.minute - time.offset->minutes, time.time.second);
-  return (utc - absl::CivilSecond(1970)) * 1'000;
+  const int64_t time_ms = (utc - absl::CivilSecond(1970)) * 1'000;
+  return node_->is_date() ? i18n::from_local_ms(time_zone, time_ms) : time_ms;
 }
 
 }  // namespace bookstore::shop

@@ -45,8 +45,8 @@ class Field {
   // Returns a quoted decimal number such as "3.95", multiplied by 10^`decimals`. TOML's own
   // fractions are binary floating-point numbers, so they are rejected.
   int64_t decimal(int decimals, int64_t max) const;
-  // Returns a date, which starts at midnight UTC, or a time with an offset.
-  base::WallMs time_ms() const;
+  // Returns a date, which starts at midnight in `time_zone`, or a time with an offset.
+  base::WallMs time_ms(const std::string& time_zone) const;
 
  private:
   Field child(const toml::node* node, std::string key, std::string path) const;

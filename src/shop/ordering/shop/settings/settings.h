@@ -29,6 +29,10 @@ struct Seller {
   std::string vat_id;  // May be empty.
 };
 
+// Convert to and from the form in which an order stores its seller: one field per line.
+std::string encode_seller(const Seller& seller);
+std::optional<Seller> decode_seller(const std::string& text);
+
 // The price of a delivery method in one currency, in minor units.
 struct DeliveryPrice {
   int64_t price_minor = 0;
@@ -58,9 +62,12 @@ struct TaxRate {
   std::string country;                // ISO 3166-1 alpha-2, or kAllOthers.
   std::string region;                 // Such as a US state. Empty for the whole country.
   std::vector<std::string> bindings;  // As named in catalogue/book_names.h. Empty for all.
-  int32_t rate_basis_points = 0;      // 700 is 7%.
+  int32_t rate_millipercent = 0;      // 8875 is 8.875%.
   base::WallMs valid_from_ms = 0;
   std::string source;  // Where the owner found the rate.
+  // Normalised. If there are any, they select the destinations in place of `region`.
+  std::vector<std::string> postal_prefixes = {};
+  std::string name = {};  // Of the jurisdiction. May be empty.
 };
 
 // The pages that a seller must show, in the order of their links.
@@ -84,11 +91,25 @@ struct Settings {
   std::map<std::string, std::map<std::string, std::string>> region_codes = {};
   // The texts of each page that exists, by id. The first text is the default.
   std::map<std::string, std::vector<LegalText>> legal_pages = {};
+  std::string time_zone = "UTC";  // An IANA name. Defines the shop's days.
+  bool mail_paid_orders = true;   // The seller gets an e-mail for each paid order.
 };
 
 struct Destination {
   std::string country;
-  std::string region;  // As the shopper wrote it. May be empty.
+  std::string region;            // As the shopper wrote it. May be empty.
+  std::string postal_code = {};  // Likewise.
+};
+
+// Returns the letters, in upper case, and the digits.
+std::string normalise_postal_code(std::string_view code);
+
+// To whom the tax of an order is owed.
+struct Jurisdiction {
+  std::string country;
+  std::string region = {};  // TaxRate::region
+  std::string name = {};    // TaxRate::name
+  friend bool operator==(const Jurisdiction&, const Jurisdiction&) = default;
 };
 
 // Returns the zone that serves `country`, or null. The pointer refers into `settings`.
@@ -101,16 +122,23 @@ std::optional<DeliveryPrice> delivery_price(const DeliveryMethod& method,
 // Returns true if the tax depends on the destination's region, and the region is missing or not
 // recognised. tax_rate_for() then returns nullopt, so that a misspelling cannot avoid a tax.
 bool needs_region(const Settings& settings, const Zone& zone, const Destination& destination);
+// Returns true if the tax depends on the postal code, and the code is missing or incomplete.
+bool needs_postal_code(const Settings& settings, const Zone& zone, const Destination& destination);
 
-// Returns the rate in basis points for a book of `binding` that is delivered to `destination` in
-// `zone`: the most specific one (by country, then region, then binding) that is valid at `now_ms`,
-// and of those the newest. Returns nullopt if there is none, in which case the shop does not sell
-// to the destination.
+// Returns the rate in millipercent for a book of `binding` that is delivered to `destination` in
+// `zone`: the most specific one (by country, postal prefix, region, then binding) that is valid at
+// `now_ms`, and of those the newest. Returns nullopt if there is none, in which case the shop does
+// not sell to the destination.
 std::optional<int32_t> tax_rate_for(const Settings& settings, const Zone& zone,
                                     const Destination& destination, std::string_view binding,
                                     base::WallMs now_ms);
 
-// Returns true if every cart has the same delivery price, tax and tax country at both destinations.
+// Returns the jurisdiction of the destination's rate for all bindings.
+Jurisdiction jurisdiction_of(const Settings& settings, const Zone& zone,
+                             const Destination& destination, base::WallMs now_ms);
+
+// Returns true if every cart has the same delivery price, tax and jurisdiction at both
+// destinations.
 bool have_same_charges(const Settings& settings, const Destination& first,
                        const Destination& second, base::WallMs now_ms);
 

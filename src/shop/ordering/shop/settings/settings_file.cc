@@ -12,6 +12,7 @@
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/price.h"
+#include "i18n/locale_data.h"
 #include "markup/markdown.h"
 #include "money/money.h"
 #include "shop/settings/field.h"
@@ -159,18 +160,49 @@ void read_tax_place(const Field& field, TaxRate& rate, Settings& settings) {
   }
 }
 
-void read_tax_rates(const Field& groups, Settings& settings) {
+// Reads what the rates of one entry of tax_rates have in common.
+TaxRate read_tax_group(const Field& group, const std::string& time_zone) {
   const auto& names = catalogue::kNames<catalogue::Binding>;
   const std::vector<std::string_view> bindings(names.begin() + 1, names.end());
-  std::set<std::tuple<std::string, std::string, std::string, base::WallMs>> seen;
+  group.allow_keys({"valid_from", "source", "name", "postal_codes", "bindings", "percent"});
+  TaxRate shared{.valid_from_ms = group["valid_from"].time_ms(time_zone),
+                 .source = group["source"].text()};
+  if (group["name"].present()) shared.name = group["name"].text();
+  if (group["bindings"].present()) {
+    for (const Field& binding : group["bindings"].elements(bindings.size()))
+      shared.bindings.push_back(binding.choice(bindings));
+  }
+  if (!group["postal_codes"].present()) return shared;
+  for (const Field& entry : group["postal_codes"].elements(kEntriesMax)) {
+    const std::string prefix = entry.text();
+    if (prefix != normalise_postal_code(prefix))
+      entry.fail(
+          "must be the start of a postal code in digits and capital letters, such as \"112\"");
+    shared.postal_prefixes.push_back(prefix);
+  }
+  const std::vector<Field> places = group["percent"].members(kEntriesMax);
+  if (places.size() != 1 || places[0].key() == kAllOthers)
+    group["percent"].fail("must name the one country or region that has these postal_codes");
+  return shared;
+}
+
+// The country, the region or postal prefix, the binding and the start time.
+using TaxKeys = std::set<std::tuple<std::string, std::string, std::string, base::WallMs>>;
+
+// Returns false if one of the rate's keys is already in `keys`.
+bool add_tax_keys(const TaxRate& rate, TaxKeys& keys) {
+  for (const auto& place :
+       rate.postal_prefixes.empty() ? std::vector{"-" + rate.region} : rate.postal_prefixes) {
+    for (const auto& binding : rate.bindings.empty() ? std::vector{std::string()} : rate.bindings)
+      if (!keys.emplace(rate.country, place, binding, rate.valid_from_ms).second) return false;
+  }
+  return true;
+}
+
+void read_tax_rates(const Field& groups, Settings& settings) {
+  TaxKeys keys;
   for (const Field& group : groups.elements(kEntriesMax)) {
-    group.allow_keys({"valid_from", "source", "bindings", "percent"});
-    TaxRate shared{.valid_from_ms = group["valid_from"].time_ms(),
-                   .source = group["source"].text()};
-    if (group["bindings"].present()) {
-      for (const Field& binding : group["bindings"].elements(bindings.size()))
-        shared.bindings.push_back(binding.choice(bindings));
-    }
+    const TaxRate shared = read_tax_group(group, settings.time_zone);
     for (const Field& entry : group["percent"].members(kEntriesMax)) {
       if (settings.tax_rates.size() == kTaxRatesMax)
         return entry.fail(absl::StrCat("there are more than ", kTaxRatesMax,
@@ -179,12 +211,9 @@ void read_tax_rates(const Field& groups, Settings& settings) {
       read_tax_place(entry, rate, settings);
       if (rate.country == kAllOthers && !rate.bindings.empty())
         entry.fail("would not apply to any country with a rate of its own; list the countries");
-      rate.rate_basis_points = static_cast<int32_t>(entry.decimal(2, 10'000));
-      for (const auto& binding :
-           rate.bindings.empty() ? std::vector{std::string()} : rate.bindings) {
-        if (!seen.emplace(rate.country, rate.region, binding, rate.valid_from_ms).second)
-          entry.fail("another rate has the same place, binding and valid_from; remove one");
-      }
+      rate.rate_millipercent = static_cast<int32_t>(entry.decimal(3, 100'000));
+      if (!add_tax_keys(rate, keys))
+        entry.fail("another rate has the same place, binding and valid_from; remove one");
       settings.tax_rates.push_back(std::move(rate));
     }
   }
@@ -304,11 +333,17 @@ absl::StatusOr<Settings> read_settings(const fs::path& file, PaymentProvider pro
   const std::string name = file.string();
   absl::Status error;
   const Field root(document, name, error);
-  root.allow_keys(
-      {"example", "prices_include_tax", "legal_languages", "seller", "zones", "tax_rates"});
+  root.allow_keys({"example", "prices_include_tax", "time_zone", "mail_paid_orders",
+                   "legal_languages", "seller", "zones", "tax_rates"});
   Settings settings{.example = root["example"].present() && root["example"].flag(),
                     .seller = read_seller(root["seller"]),
                     .prices_include_tax = root["prices_include_tax"].flag()};
+  if (root["time_zone"].present()) settings.time_zone = root["time_zone"].text();
+  if (!i18n::is_time_zone(settings.time_zone))
+    root["time_zone"].fail(
+        "must be an IANA name, such as \"Europe/Berlin\" or \"America/New_York\"");
+  if (root["mail_paid_orders"].present())
+    settings.mail_paid_orders = root["mail_paid_orders"].flag();
   if (live && error.ok()) check_seller_is_real(root, settings);
   const std::vector<std::string> languages = read_legal_languages(root["legal_languages"]);
   for (const Field& zone : root["zones"].elements(kEntriesMax))

@@ -65,6 +65,8 @@ TEST_F(SettingsFile, AmountsRatesAndTimesAreExact) {
   EXPECT_EQ(settings.tax_rates[0].valid_from_ms, kNewYear2026Ms);
   edit("2026-01-01", "2026-01-01T00:00:00+02:00");
   EXPECT_EQ(read()->tax_rates[0].valid_from_ms, kNewYear2026Ms - 2 * 3'600'000);
+  edit("[seller]", "time_zone = \"Europe/Berlin\"\n[seller]");
+  EXPECT_EQ(read()->tax_rates[0].valid_from_ms, kNewYear2026Ms - 3'600'000);
 }
 
 TEST_F(SettingsFile, RegionalRateMatchesEverySpellingAndNeedsAKnownRegion) {
@@ -75,7 +77,7 @@ TEST_F(SettingsFile, RegionalRateMatchesEverySpellingAndNeedsAKnownRegion) {
     EXPECT_EQ(needs_region(settings, settings.zones[0], destination), !found.has_value());
     return found;
   };
-  for (const char* region : {"NY", "ny", " New  York "}) EXPECT_EQ(rate(region), 820) << region;
+  for (const char* region : {"NY", "ny", " New  York "}) EXPECT_EQ(rate(region), 8'200) << region;
   EXPECT_EQ(rate("Oregon"), 0);
   for (const char* region : {"", "New Yrok"}) EXPECT_EQ(rate(region), std::nullopt) << region;
   EXPECT_FALSE(needs_region(settings, settings.zones[0], {"EE", ""}));
@@ -109,6 +111,10 @@ TEST_F(SettingsFile, ErrorNamesTheLineAndField) {
       {"JPY", "\"*\"", "15: " + price + "*: only the price"},
       {"2026-01-01", "2026-01-01T00:00:00", "17: tax_rates[0].valid_from"},
       {"8.2", "100.01", "19: tax_rates[0].percent.US-NY"},
+      {"8.2", "8.8751", "19: tax_rates[0].percent.US-NY"},
+      {"source", "postal_codes = [\"100-104\"]\nsource", "18: tax_rates[0].postal_codes[0]"},
+      {"source", "postal_codes = [\"100\"]\nsource", "20: tax_rates[0].percent: must name the one"},
+      {"[seller]", "time_zone = \"EST\"\n[seller]", "2: time_zone: must be an IANA name"},
       {"US-NY", "US-XX", "19: tax_rates[0].percent.US-XX: unknown region"},
       {"US = ", "US-ny = ", "19: tax_rates[0].percent.US-ny: another rate"},
       {"[seller]", "legal_languages = [\"../x\"]\n[seller]", "2: legal_languages[0]"}};

@@ -40,7 +40,7 @@ TEST(Settings, MostSpecificValidTaxRateWinsInAnyOrderOfTheRates) {
                                   {"DE", "", {}, 500, 100},
                                   {"DE", "", {"audio"}, 1'900, 0}}};
   const Zone zone, at_home{.tax_country = TaxCountry::kSeller};
-  const auto by_rate = [](const TaxRate& rate) { return rate.rate_basis_points; };
+  const auto by_rate = [](const TaxRate& rate) { return rate.rate_millipercent; };
   std::ranges::sort(settings.tax_rates, {}, by_rate);
   do {
     EXPECT_EQ(tax_rate_for(settings, zone, {"DE", ""}, "paperback", 99), 700);

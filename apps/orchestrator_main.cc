@@ -131,7 +131,8 @@ int main(int argc, char** argv) {
                                                          const outbox::Message& message) {
     return mailer.compose(pool, message, fulfilment_routes::OrderLink::kValid);
   };
-  const outbox::Relay relay(*database, options.mail.smtp, compose_mail, keys, process.clock());
+  const outbox::Relay relay(*database, options.mail.smtp, compose_mail, keys, process.clock(),
+                            [&] { return options.runner.settings->current()->mail_paid_orders; });
   relay.export_metrics(process.metrics());
   process.readiness().add_warning("mail", [&relay] { return relay.mail_issue(); });
   http::Router router;

@@ -571,6 +571,18 @@ CREATE INDEX message_queued ON orders.message (destination_id, queued_at) WHERE 
 -- The second column is the channel.
 CREATE INDEX message_by_status ON orders.message (status, least(destination_id, 1), message_id);
 
+-- Queues an e-mail to the owner about the newest order that has yet to ship the book. An order gets
+-- one such e-mail a day at most, however often a till's file is imported.
+CREATE FUNCTION orders.report_shortfall(book text) RETURNS void LANGUAGE sql AS $$
+  INSERT INTO orders.message (destination_id, order_id, kind, reference, status)
+  SELECT 0, max(order_id || ''), 'owner', 'shortfall/' || current_date, 'pending' FROM orders.orders o
+  WHERE state = 'completed' AND fulfilment IN ('unshipped', 'partly_shipped') AND NOT hidden
+    AND anonymised_at IS NULL
+    AND (SELECT true FROM orders.order_line WHERE order_id = o.order_id AND book_id = book)
+  HAVING count(*) > 0 ON CONFLICT DO NOTHING;
+  SELECT pg_notify('outbox', '');
+$$;
+
 -- Views for the order executor. They are updatable and have no name, address or e-mail column.
 
 CREATE VIEW orders.published_executions AS

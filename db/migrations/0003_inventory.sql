@@ -47,6 +47,15 @@ CREATE INDEX adjustment_by_time ON inventory.adjustment (book_id, occurred_at) W
 -- An index on stock.free would prevent heap-only updates.
 CREATE INDEX adjustment_with_shortfall ON inventory.adjustment (book_id) WHERE free_after < 0;
 
+CREATE FUNCTION inventory.report_shortfall() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM orders.report_shortfall(NEW.book_id COLLATE "default");
+  RETURN NULL;
+END
+$$;
+CREATE TRIGGER report_shortfall AFTER INSERT ON inventory.adjustment FOR EACH ROW
+  WHEN (NEW.free_after < 0 AND NEW.change < 0) EXECUTE FUNCTION inventory.report_shortfall();
+
 -- The highest Raft term received (docs/adr/0008). Every call locks the row FOR SHARE, so raising
 -- the term waits for the calls of the old term, and none of them commits afterwards.
 CREATE TABLE inventory.fencing_token (

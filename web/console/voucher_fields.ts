@@ -11,7 +11,7 @@ export type ExcludedBook = Schema<'ExcludedBook'>;
 export type Texts = Record<'code' | 'kind' | 'value' | 'currency' | 'minimum' | 'lastDay' | 'usesMax', string>;
 export type FieldErrors = Partial<Record<keyof Texts | 'books', string>>;
 
-export const percent = (basisPoints: number) => `${basisPoints / 100}%`;
+export const percent = (basisPoints: number) => `${Math.round(basisPoints * 10) / 1000}%`;
 export const discountOf = ({ amount, percentage_basis_points = 0 }: Voucher) => (amount ? money(amount) : percent(percentage_basis_points));
 
 // Returns the last moment at which the voucher is valid.

@@ -44,10 +44,12 @@ function useWasShown(total?: string): boolean {
 export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeof useLines>) {
   const [result, setResult] = useState<Result>();
   const [renewals, setRenewals] = useState(0);
+  // Only on request of the server, because each keystroke in the postal code then needs a new quote.
+  const [withPostalCode, setWithPostalCode] = useState(false);
   const returnCount = useReturnCount();
-  const inputsOf = (values: Values) => JSON.stringify([quoteRequest(values, lines), lines.map(({ book }) => book?.price), renewals, returnCount]);
+  const inputsOf = (values: Values) => JSON.stringify([quoteRequest(values, lines, withPostalCode), lines.map(({ book }) => book?.price), renewals, returnCount]);
   const inputs = inputsOf(form.values);
-  const body = quoteRequest(form.values, lines);
+  const body = quoteRequest(form.values, lines, withPostalCode);
   const needed = Boolean(body.shipping_address.country) && body.items.length > 0;
 
   useEffect(() => {
@@ -60,6 +62,7 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
       const voucherError = body.voucher && problem && (problem.code === 'total_below_minimum' ? problem.code : voucherErrorOf(problem));
       if (voucherError) return dropVoucher(form, voucherError);
       if (body.shipping_class && concerns('/shipping_class')) return form.set('shipping_class', '');
+      if (!withPostalCode && concerns('/shipping_address/postal_code')) return setWithPostalCode(true);
       if (concerns('/items')) refresh();
       if (isPermanent(problem)) return setResult({ inputs, problem });
       setResult({ inputs });

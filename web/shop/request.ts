@@ -32,9 +32,10 @@ function addressAt(values: Values, prefix: string): Values {
 const itemsOf = (lines: Line[]) => lines.filter(({ quantity }) => quantity > 0).map(({ item, quantity }) => ({ book_id: item.book_id, quantity }));
 
 // Has only what affects the price, so that typing the rest of the address needs no new quote.
-export function quoteRequest(values: Values, lines: Line[]) {
+export function quoteRequest(values: Values, lines: Line[], withPostalCode: boolean) {
   const { country, region, postal_code } = addressAt(values, SHIPPING);
-  return { items: itemsOf(lines), shipping_address: { country, region, postal_code }, shipping_class: values.shipping_class || undefined, voucher: values.voucher || undefined };
+  const shipping_address = { country, region, postal_code: withPostalCode ? postal_code : undefined };
+  return { items: itemsOf(lines), shipping_address, shipping_class: values.shipping_class || undefined, voucher: values.voucher || undefined };
 }
 
 export function billingOf(values: Values): Billing {

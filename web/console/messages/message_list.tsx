@@ -16,7 +16,7 @@ export const MESSAGES = '/admin/v1/messages';
 export const STATUSES: Record<Message['status'], string> = { kept: 'Kept, not sent', pending: 'Pending', delivered: 'Delivered', failed: 'Failed' };
 const MAIL_KINDS: Record<string, string> = {
   confirmation: 'Order confirmation', not_completed: 'Order not completed', cancellation: 'Cancellation received',
-  shipment: 'Shipment', refund: 'Refund', withdrawal: 'Withdrawal received', order_link: 'Link to the orders',
+  shipment: 'Shipment', refund: 'Refund', withdrawal: 'Withdrawal received', order_link: 'Link to the orders', owner: 'Notice to you',
 };
 
 // Renders plain text with its http and https URLs as links.

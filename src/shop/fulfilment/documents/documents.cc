@@ -41,7 +41,7 @@ std::optional<MailKind> mail_kind_from_text(std::string_view text) {
 
 absl::StatusOr<Mail> render_mail(const Shop& shop, MailKind kind, const fulfilment::Record& record,
                                  std::string_view detail) {
-  const Variables variables(shop, record.language);
+  const Variables variables(shop, kind == MailKind::kOwner ? "" : record.language);
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Object values, variables.mail(kind, record, detail));
   return Mail{subject_line(variables.render("subject.txt", values)),
               without_repeated_empty_lines(variables.render("mail.txt", values)),

@@ -14,7 +14,7 @@
 
 namespace bookstore::documents {
 
-// The content of the e-mails to buyers. All functions are pure and thread-safe.
+// The content of the e-mails. All functions are pure and thread-safe.
 
 enum class MailKind : uint8_t {
   kConfirmation,
@@ -24,6 +24,7 @@ enum class MailKind : uint8_t {
   kRefund,
   kWithdrawal,
   kOrderLink,
+  kOwner,  // The only kind that does not go to the buyer.
 };
 // Returns the name in the API and in templates, such as "not_completed".
 std::string_view to_text(MailKind kind);
@@ -39,6 +40,7 @@ struct Mail {
 // Renders a mail in `record.language`, or in the shop's default language if that has no texts.
 // `detail` is the shipment's id for kShipment, the refund's id for kRefund and kCancellation,
 // the number (from 1) for kWithdrawal and the link's URL for kOrderLink; other kinds ignore it.
+// kOwner has the default language, and its `detail` starts with a change type or "shortfall".
 // kOrderLink reads only `record.language`. Returns NotFound if `record` lacks the shipment, the
 // refund or the withdrawal.
 absl::StatusOr<Mail> render_mail(const Shop& shop, MailKind kind, const fulfilment::Record& record,

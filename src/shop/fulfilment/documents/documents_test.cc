@@ -47,12 +47,12 @@ class Documents : public ::testing::Test {
 TEST_F(Documents, ConfirmationHasTheWholeContractInBothForms) {
   const Mail confirmation = mail(MailKind::kConfirmation);
   for (const char* expected :
-       {"ord_01KJPZKE80ABCDEFGHJKMNPQRS of 2 March 2026", "Middlemarch", "Used, good",
-        "EUR\u00a029.80", "EUR\u00a042.79", "Voucher SPRING10", "−EUR\u00a04.28", "EUR\u00a04.95",
-        "Includes 7% tax on EUR\u00a028.29", "EUR\u00a01.98", "Includes 19% tax on EUR\u00a011.08",
-        "EUR\u00a02.11", "EUR\u00a043.46", "working days: 2 to 4", "37073 Göttingen",
-        "VAT ID DE000000000", "https://shop.example/legal/returns?language=en",
-        "https://shop.example/orders"}) {
+       {"ord_01KJPZKE80ABCDEFGHJKMNPQRS", "order JKMNPQRS of 2 March 2026", "Middlemarch",
+        "Used, good", "EUR\u00a029.80", "EUR\u00a042.79", "Voucher SPRING10", "−EUR\u00a04.28",
+        "EUR\u00a04.95", "Includes 7% tax on EUR\u00a028.29", "EUR\u00a01.98",
+        "Includes 19% tax on EUR\u00a011.08", "EUR\u00a02.11", "EUR\u00a043.46",
+        "working days: 2 to 4", "37073 Göttingen", "VAT ID DE000000000",
+        "https://shop.example/legal/returns?language=en", "https://shop.example/orders"}) {
     EXPECT_THAT(confirmation.text, HasSubstr(expected));
     EXPECT_THAT(confirmation.html, HasSubstr(expected));
   }
@@ -68,7 +68,7 @@ TEST_F(Documents, EachKindAndLanguageHasItsOwnSubject) {
       EXPECT_EQ(mail_kind_from_text(to_text(kind)), kind);
     }
   }
-  EXPECT_EQ(subjects.size(), 14u);
+  EXPECT_EQ(subjects.size(), 15u) << "the owner has one language";
   EXPECT_EQ(mail_kind_from_text("invoice"), std::nullopt);
 }
 
@@ -232,6 +232,14 @@ TEST_F(Documents, ReceiptHasTheSellerOfItsDayAndTheShopsDate) {
               AllOf(HasSubstr("DE000000000"), Not(HasSubstr("Successor")),
                     HasSubstr("Paid on: 1 March 2026")));
   EXPECT_THAT(mail(MailKind::kWithdrawal, "1").text, HasSubstr("6 March 2026 at 23:00 (Pacific"));
+}
+
+TEST_F(Documents, OwnersMailLinksToTheConsoleAndHasNoDataOfTheBuyer) {
+  const Mail notice = mail(MailKind::kOwner, "order.in_review/3");
+  EXPECT_EQ(notice.subject, "Example Books: Order to review (JKMNPQRS)");
+  for (const std::string& text : {notice.text, notice.html})
+    EXPECT_THAT(text, AllOf(HasSubstr("four days"), HasSubstr("/console/orders/ord_"),
+                            Not(HasSubstr("Lovelace"))));
 }
 
 }  // namespace

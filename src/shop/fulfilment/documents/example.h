@@ -26,6 +26,7 @@ inline constexpr std::pair<MailKind, const char*> kExampleMails[] = {
     {MailKind::kRefund, "ref_1"},
     {MailKind::kCancellation, "ref_1"},
     {MailKind::kWithdrawal, "1"},
+    {MailKind::kOwner, "order.completed/4"},
     {MailKind::kOrderLink, "https://shop.example/orders#a&b"}};
 
 // Return the variables of each format text and of each document, by name. No array is empty.

@@ -102,6 +102,11 @@ json::Array address_lines(const std::string& name, const orders::Address& addres
        address.country});
 }
 
+// For people. The console's search finds it, and it grants no access.
+std::string order_number(const ids::OrderId& id) {
+  return id.value.substr(id.value.size() - std::min<size_t>(id.value.size(), 8));
+}
+
 std::string web_url_or_empty(const std::string& url) {
   const bool web =
       absl::StartsWithIgnoreCase(url, "https://") || absl::StartsWithIgnoreCase(url, "http://");
@@ -181,6 +186,7 @@ json::Object Variables::order_without_prices(const Record& record) const {
   const orders::Order& order = record.order;
   const orders::ShippingAddress billing{record.customer.name, record.billing_address};
   return {{"id", order.id.value},
+          {"number", order_number(order.id)},
           {"date", formats_.date(order.created_at_ms)},
           {"method", formats_.text("delivery." + std::string(to_text(order.shipping_class)))},
           {"destination", address_lines(record.destination.name, record.destination.address)},
@@ -302,6 +308,12 @@ absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record&
       break;
     case MailKind::kOrderLink:
       return json::Object{{"url", detail}};
+    case MailKind::kOwner: {
+      const std::string key = "owner." + std::string(detail.substr(0, detail.find('/')));
+      return json::Object{{"event", formats_.text(key)},
+                          {"advice", formats_.text(key + ".advice")},
+                          {"url", shop_.url + "/console/orders/" + record.order.id.value}};
+    }
   }
   return absl::NotFoundError("the order has no such " + std::string(to_text(kind)));
 }

@@ -48,7 +48,7 @@ std::string percent_digits(int32_t millipercent);
 // In the order of MailKind.
 inline constexpr auto kMailKindNames =
     std::to_array<std::string_view>({"confirmation", "not_completed", "cancellation", "shipment",
-                                     "refund", "withdrawal", "order_link"});
+                                     "refund", "withdrawal", "order_link", "owner"});
 
 // Returns true if the buyer has been sent the money.
 bool is_paid(const fulfilment::Refund& refund);

@@ -69,6 +69,8 @@ void store_unmatched(Change& change, const std::vector<UnmatchedRefund>& refunds
   for (const UnmatchedRefund& unmatched : refunds) {
     ids.push_back(unmatched.provider_refund_id);
     amounts.push_back(unmatched.amount_minor);
+    if (std::ranges::count(change.order.unmatched_refunds, unmatched) == 0)
+      change.record("refund.unmatched", {{"provider_refund_id", unmatched.provider_refund_id}});
   }
   change.writes.add(kReplaceUnmatched, {change.order.order.id.value, ids, amounts});
 }

@@ -5,9 +5,19 @@
 #include "base/status.h"
 #include "documents/documents.h"
 #include "fulfilment/store.h"
+#include "i18n/locale_data.h"
 #include "keys/platform_key.h"
 
 namespace bookstore::fulfilment_routes {
+namespace {
+
+// A server without SMTPUTF8 (RFC 6531) accepts only this form.
+std::string with_ascii_domain(const std::string& address) {
+  const size_t domain = address.rfind('@') + 1;
+  return address.substr(0, domain) + i18n::domain_to_ascii(address.substr(domain));
+}
+
+}  // namespace
 
 absl::StatusOr<MailOptions> read_mail_options(const process::Options& values) {
   const std::string listen = values.text("listen");
@@ -51,7 +61,8 @@ absl::StatusOr<outbox::Mail> Mailer::compose(postgres::Pool& pool, const outbox:
       const fulfilment::Record record,
       fulfilment::read_record(pool, message.order_id,
                               base::Deadline::after(pool.clock(), api::kCommandTimeoutMs)));
-  if (record.anonymised) return absl::NotFoundError("the order was erased");
+  const bool to_owner = kind == documents::MailKind::kOwner;
+  if (record.anonymised && !to_owner) return absl::NotFoundError("the order was erased");
   documents::Shop sender = shop();
   if (sender.url.empty()) sender.url = options.local_url;
   std::string detail = message.reference;
@@ -64,9 +75,10 @@ absl::StatusOr<outbox::Mail> Mailer::compose(postgres::Pool& pool, const outbox:
   }
   auto mail = documents::render_mail(sender, *kind, record, detail);
   if (!mail.ok()) return absl::InvalidArgumentError(mail.status().message());
+  const std::string& seller = sender.settings->seller.email;
   return outbox::Mail{.from_name = sender.name,
-                      .from = options.from.empty() ? sender.settings->seller.email : options.from,
-                      .to = record.customer.email,
+                      .from = with_ascii_domain(options.from.empty() ? seller : options.from),
+                      .to = with_ascii_domain(to_owner ? seller : record.customer.email),
                       .subject = std::move(mail->subject),
                       .text = std::move(mail->text),
                       .html = std::move(mail->html)};

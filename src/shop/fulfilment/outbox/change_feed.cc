@@ -45,8 +45,14 @@ constexpr postgres::Statement kDispatchChanges{R"(
       coalesce(data ->> 'shipment_id', data ->> 'refund_id', data ->> 'withdrawal', '') ||
         CASE WHEN type IN ('order.email_changed', 'shipment.updated') THEN '/' || version ELSE '' END
         AS reference,
-      '' AS body, $2 AS status
+      '' AS body, $2::text AS status
     FROM placed
+    UNION ALL
+    SELECT position, 0, order_id, 'owner', type || '/' || version, '', 'pending' FROM placed
+    WHERE $2 = 'pending' AND ((type = 'order.completed' AND $3) OR type IN (
+      'order.in_review', 'order.needs_attention', 'order.canceled_after_payment',
+      'withdrawal.declared', 'refund.failed', 'refund.unknown', 'refund.unmatched',
+      'dispute.opened', 'dispute.closed'))
     UNION ALL
     SELECT position, destination_id, order_id, type, change_id, body, 'pending'
     FROM placed JOIN orders.destination
@@ -73,11 +79,12 @@ BOOST_DESCRIBE_STRUCT(FeedEntry, (), (cursor, body))
 }  // namespace
 
 absl::StatusOr<size_t> dispatch_changes(postgres::Pool& pool, bool sends_mail,
-                                        base::Deadline deadline) {
+                                        base::Deadline deadline, bool mails_paid_orders) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, pool.acquire(deadline));
   postgres::Batch batch(*connection);
   batch.add(kLockOutbox, {});
-  batch.add(kDispatchChanges, {kDispatchBatchChanges, sends_mail ? "pending" : "kept"});
+  batch.add(kDispatchChanges,
+            {kDispatchBatchChanges, sends_mail ? "pending" : "kept", mails_paid_orders});
   BOOKSTORE_CRASH_BEFORE(kDispatch);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   BOOKSTORE_CRASH_AFTER(kDispatch);

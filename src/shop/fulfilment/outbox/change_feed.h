@@ -15,10 +15,10 @@ namespace bookstore::outbox {
 inline constexpr size_t kDispatchBatchChanges = 500;
 
 // Assigns the next positions to up to kDispatchBatchChanges committed changes and creates their
-// messages, in one transaction. Without `sends_mail`, e-mails get the status `kept`. Returns the
-// number of changes.
+// messages, in one transaction. Without `sends_mail`, the buyers' e-mails get the status `kept`,
+// and the owner gets none. Returns the number of changes.
 absl::StatusOr<size_t> dispatch_changes(postgres::Pool& pool, bool sends_mail,
-                                        base::Deadline deadline);
+                                        base::Deadline deadline, bool mails_paid_orders = false);
 
 // The last change that a consumer has read. The default precedes the shop's first change.
 struct Cursor {

@@ -48,7 +48,7 @@ TEST_F(ChangeFeed, RejectionIsRecordedIfAcknowledgedAndMailedIfCardWasHeld) {
   move_to("in_review");
   move_to("rejected");
   EXPECT_EQ(dispatch(), 2u);
-  EXPECT_THAT(mails(), testing::ElementsAre("not_completed"));
+  EXPECT_THAT(mails(), testing::ElementsAre("owner", "not_completed"));
 }
 
 TEST_F(ChangeFeed, RefundThatSucceedsTwiceIsMailedOnceAndEndpointsGetTheirTypes) {
@@ -58,7 +58,7 @@ TEST_F(ChangeFeed, RefundThatSucceedsTwiceIsMailedOnceAndEndpointsGetTheirTypes)
     sql(change_sql(type, 1, R"({"refund_id": "ref_1"})"));
     dispatch();
   }
-  EXPECT_THAT(mails(), testing::ElementsAre("refund"));
+  EXPECT_THAT(mails(), testing::ElementsAre("refund", "owner"));
   EXPECT_THAT(texts("SELECT count(*) FROM orders.message WHERE destination_id > 0 "
                     "GROUP BY destination_id ORDER BY destination_id"),
               testing::ElementsAre("3", "1"));

@@ -43,6 +43,7 @@ inline constexpr auto kChangeTypes =
                                      "refund.succeeded",
                                      "refund.failed",
                                      "refund.unknown",
+                                     "refund.unmatched",
                                      "refund.paid_outside",
                                      "withdrawal.declared",
                                      "withdrawal.closed",

@@ -143,9 +143,11 @@ constexpr base::DurationMs kRelayLogIntervalMs = 60'000;
 }  // namespace
 
 Relay::Relay(const std::string& conninfo, SmtpServer smtp, MailComposer compose,
-             const keys::KeyRing& platform_key, const base::Clock& clock)
+             const keys::KeyRing& platform_key, const base::Clock& clock,
+             std::function<bool()> mails_paid_orders)
     : pool_({conninfo, kRelayConnections}, clock),
-      context_{pool_, platform_key, std::move(smtp), std::move(compose)} {
+      context_{pool_, platform_key, std::move(smtp), std::move(compose)},
+      mails_paid_orders_(std::move(mails_paid_orders)) {
   task_.start({.thread_name = "outbox"}, [this](std::stop_token stop) {
     const absl::Status status = listen(stop);
     if (!stop.stop_requested()) {
@@ -201,7 +203,8 @@ absl::StatusOr<base::DurationMs> Relay::run_pass() {
   base::DurationMs delay_ms = kRelayIdleMs;
   if (state.undispatched_ms) {
     BOOKSTORE_ASSIGN_OR_RETURN(const size_t changes,
-                               dispatch_changes(pool_, !context_.smtp.url.empty(), deadline()));
+                               dispatch_changes(pool_, !context_.smtp.url.empty(), deadline(),
+                                                mails_paid_orders_ && mails_paid_orders_()));
     if (changes == kDispatchBatchChanges) delay_ms = 0;
     BOOKSTORE_ASSIGN_OR_RETURN(state, refresh_state());
   }

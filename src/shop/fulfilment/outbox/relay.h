@@ -76,9 +76,10 @@ class Sender {
 class Relay {
  public:
   // Starts the thread. `platform_key`, `clock` and everything that `compose` uses must outlive this
-  // object.
+  // object. `mails_paid_orders` returns whether the owner wants an e-mail for each paid order.
   Relay(const std::string& conninfo, SmtpServer smtp, MailComposer compose,
-        const keys::KeyRing& platform_key, const base::Clock& clock);
+        const keys::KeyRing& platform_key, const base::Clock& clock,
+        std::function<bool()> mails_paid_orders = nullptr);
   // Aborts messages that are being sent within about three seconds. They remain pending.
   ~Relay();
 
@@ -99,6 +100,7 @@ class Relay {
 
   postgres::Pool pool_;
   SenderContext context_;
+  const std::function<bool()> mails_paid_orders_;
   mutable std::mutex mutex_;  // Guards the next two.
   QueueState state_;
   base::SteadyMs state_read_at_ms_ = 0;

@@ -599,7 +599,12 @@ CREATE VIEW orders.published_forced_breakers AS SELECT * FROM orders.forced_brea
 
 CREATE VIEW orders.published_order_states AS
   SELECT order_id, state, updated_at, reason, acknowledged, currency, total_minor, card_token,
-         key_hash, pay_until
+         key_hash, pay_until,
+         -- Payment sees an address only while it may have to send it to the provider. The value is text,
+         -- with unit separators, so that a damaged array cannot fail a batch of payments.
+         CASE WHEN state = 'awaiting_payment' THEN concat(
+           array_to_string(coalesce(shipping_address, billing_address), chr(31)),
+           CASE WHEN shipping_address IS NULL THEN chr(31) || customer_name END) ELSE '' END AS destination
   FROM orders.orders;
 CREATE VIEW orders.published_lost_orders AS
   SELECT order_id, charged, currency, amount_minor, source, found_at, resolved_at

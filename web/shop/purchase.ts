@@ -120,7 +120,11 @@ function useCard(usesStripe: boolean, lastRejection: Parameters<typeof savedMeth
   };
   async function methodFor(values: Values): Promise<PaymentMethod | { error?: string } | undefined> {
     if (saved || !usesStripe) return saved ?? sandboxMethod(values);
-    return element.current?.createMethod(billingOf(values)).catch(() => ({})) ?? { error: t('payment.not_ready') };
+    const logFailure = (error: unknown) => {
+      console.error('Stripe.js could not create the payment method', error);
+      return {};
+    };
+    return element.current?.createMethod(billingOf(values)).catch(logFailure) ?? { error: t('payment.not_ready') };
   }
   return { element, saved, discard, methodFor, sendsDetails: (values: Values) => !saved && !usesStripe && !sandboxMethod(values) };
 }

@@ -100,9 +100,10 @@ struct LockedRows {
   std::map<std::string, VaultRow> vault;  // By card token.
   // The keyed hash of each order's Idempotency-Key, by order id. Not read for the coordinator.
   std::map<std::string, std::string> key_hashes = {};
-  std::string database_instance = {};                                // See ledger_check.h.
-  std::map<std::string, OrderStatus> order_statuses = {};            // Read with `key_hashes`.
-  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;  // The configured one.
+  std::string database_instance = {};                                 // See ledger_check.h.
+  std::map<std::string, OrderStatus> order_statuses = {};             // Read with `key_hashes`.
+  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;   // The configured one.
+  std::map<std::string, std::vector<std::string>> destinations = {};  // See NewPaymentIntent.
   // Orders whose rows cannot be read. They stay pending and unchanged until they are repaired.
   std::set<std::string> damaged = {};
 };

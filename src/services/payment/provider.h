@@ -73,6 +73,9 @@ struct NewPaymentIntent {
   // The keyed hash of the checkout's Idempotency-Key. The provider stores it with the order id, so
   // that they identify the order even if the shop's database loses it.
   std::string key_hash;
+  // For the provider's fraud checks and disputes: line1, line2, city, region, postal code, country
+  // and name. Any other number of elements means none.
+  std::vector<std::string> destination = {};
 };
 
 // The provider's response to a request that changes an intent.

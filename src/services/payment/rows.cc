@@ -1,6 +1,7 @@
 #include "payment/rows.h"
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "base/check.h"
 #include "base/status.h"
 #include "participant/service.h"
@@ -36,7 +37,7 @@ constexpr Statement kReadVault{
     "SELECT token, order_id, payment_method_id, provider FROM payment.vault "
     "WHERE order_id = ANY ($1::text[]) AND token = ANY ($2::text[]) AND decline_code IS NULL"};
 constexpr Statement kReadOrderStates{
-    "SELECT order_id, state, key_hash FROM orders.published_order_states "
+    "SELECT order_id, state, key_hash, destination FROM orders.published_order_states "
     "WHERE order_id = ANY ($1::text[])"};
 constexpr Statement kIsReconciling{
     "SELECT FROM executor.published_cluster WHERE closed_code = 'reconciling'"};
@@ -199,6 +200,7 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::option
   if (caller) return locked;
   BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(results[ledger_index + 1], [&](const Row& row) {
     locked.key_hashes[row.text("order_id")] = row.text("key_hash");
+    locked.destinations[row.text("order_id")] = absl::StrSplit(row.text("destination"), '\x1f');
     locked.order_statuses[row.text("order_id")] = order_status_of(row.raw("state"));
   }));
   if (rows.tokens.empty()) return locked;

@@ -57,5 +57,8 @@ export async function runChallenge(publishableKey: string, clientSecret: string)
   const stripe = await loadStripe(publishableKey);
   try {
     await stripe.handleNextAction({ clientSecret });
-  } catch { /* The intent no longer requires an action, for example after a challenge in another tab. */ }
+  } catch (error) {
+    // Also thrown if the intent no longer requires an action, as after a challenge in another tab.
+    console.warn('Stripe.js could not show the challenge', error);
+  }
 }

@@ -53,9 +53,9 @@ AuthoriseBegin begin_authorise(const AuthoriseCall& call, LockedRows& locked, Wr
   }
   if (row.state != State::kPreparing || !awaiting) return {settled_authorisation(row.state, order)};
   return {{},
-          AuthoriseTask{
-              {call.order_id, row.amount, row.payment_method_id, locked.key_hashes[call.order_id]},
-              row.intent_id}};
+          AuthoriseTask{{call.order_id, row.amount, row.payment_method_id,
+                         locked.key_hashes[call.order_id], locked.destinations[call.order_id]},
+                        row.intent_id}};
 }
 
 std::string store_intent_id(const std::string& order_id, const std::string& intent_id,

@@ -29,5 +29,17 @@ TEST(StripeAccountHealth, MissingPermissionLastsUntilThatOperationSucceeds) {
   EXPECT_TRUE(health.issue().empty());
 }
 
+TEST(StripeAccountHealth, RefusedPaymentsAreReportedUntilThatOperationSucceeds) {
+  AccountHealth health;
+  for (int payment = 0; payment < AccountHealth::kFailuresMin; ++payment) {
+    health.record_response("create", 200);
+    EXPECT_TRUE(health.issue().empty());
+    health.record_response("confirm", 400, "testmode_charges_only");
+  }
+  EXPECT_NE(health.issue().reason.find("testmode_charges_only"), std::string::npos);
+  health.record_response("confirm", 200);
+  EXPECT_TRUE(health.issue().empty());
+}
+
 }  // namespace
 }  // namespace bookstore::payment::stripe

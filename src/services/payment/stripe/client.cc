@@ -162,7 +162,7 @@ absl::StatusOr<Client::Reply> Client::send(const Request& request, base::Deadlin
                                           {"request_id", response->request_id}});
   }
   const std::lock_guard lock(mutex_);
-  health_.record_response(request.operation, reply.status);
+  health_.record_response(request.operation, reply.status, reply.error ? reply.error->code : "");
   if (is_rate_limited(reply))
     limiter_.pause(clock_.steady_ms() + std::max(kRateLimitPauseMs, response->retry_after_ms));
   return reply;

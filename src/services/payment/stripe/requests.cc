@@ -13,6 +13,15 @@ namespace {
 
 constexpr size_t kIdBytesMax = 255;  // Also the limit of an idempotency key.
 
+// In the order of NewPaymentIntent::destination.
+constexpr const char* kShippingParameters[] = {"shipping[address][line1]",
+                                               "shipping[address][line2]",
+                                               "shipping[address][city]",
+                                               "shipping[address][state]",
+                                               "shipping[address][postal_code]",
+                                               "shipping[address][country]",
+                                               "shipping[name]"};
+
 // `name` needs no escaping. An empty value is omitted, because Stripe reads it as "unset".
 void add_parameter(std::string& form, const char* name, const std::string& value) {
   if (value.empty()) return;
@@ -59,6 +68,11 @@ absl::StatusOr<Request> create_request(const NewPaymentIntent& intent, const std
   add_parameter(form, "metadata[shop]", shop_id);
   add_parameter(form, "metadata[order_id]", intent.order_id);
   add_parameter(form, "metadata[key_hash]", base::to_hex(intent.key_hash));
+  add_parameter(form, "description", intent.order_id);
+  if (intent.destination.size() == std::size(kShippingParameters)) {
+    for (size_t i = 0; i < intent.destination.size(); ++i)
+      add_parameter(form, kShippingParameters[i], intent.destination[i]);
+  }
   return Request{"create", "/v1/payment_intents", key, std::move(form)};
 }
 
@@ -71,7 +85,9 @@ absl::StatusOr<Request> action_request(const std::string& action, const std::str
                                        const std::string& key) {
   BOOKSTORE_RETURN_IF_ERROR(check_id(id, "pi_"));
   BOOKSTORE_RETURN_IF_ERROR(check_idempotency_key(key));
-  return Request{action, "/v1/payment_intents/" + id + "/" + action, key};
+  // With use_stripe_sdk, Stripe.js shows the challenge and no return_url is needed.
+  return Request{action, "/v1/payment_intents/" + id + "/" + action, key,
+                 action == "confirm" ? "use_stripe_sdk=true" : ""};
 }
 
 absl::StatusOr<Request> list_request(const ListQuery& query) {

@@ -17,7 +17,7 @@ TEST(StripeRequests, CreateSendsMinorUnitsUnchangedAndDoesNotConfirm) {
   EXPECT_EQ(request.form,
             "amount=4354&currency=jpy&capture_method=manual&payment_method=pm_1&"
             "payment_method_types[0]=card&metadata[shop]=a%26b%3Dc&metadata[order_id]=ord_1&"
-            "metadata[key_hash]=fe01");
+            "metadata[key_hash]=fe01&description=ord_1");
 }
 
 TEST(StripeRequests, CreateRefusesUnlistedCurrencyAndAmountOutsideTheLimits) {

@@ -21,7 +21,7 @@ add_modules(common ids money crash keys checkers failure_policy validation contr
   process configuration api)
 add_modules(shop/catalogue catalogue covers)
 add_modules(shop/ordering shop shop/settings orders cluster_record executor_client checkout)
-add_modules(shop/fulfilment fulfilment documents outbox)
+add_modules(shop/fulfilment fulfilment documents going_live outbox)
 add_modules(shop catalogue/catalogue_routes ordering/ordering_routes fulfilment/fulfilment_routes)
 add_modules(services transaction_verification fraud_detection suggestions inventory payment payment/stripe
   order_executor orchestrator)

@@ -3,11 +3,10 @@
 #include <sys/stat.h>
 
 #include "base/installation.h"
-#include "catalogue/import/samples.h"
-#include "catalogue/tables/table_source.h"
 #include "configuration/option_table.h"
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
+#include "going_live/going_live.h"
 #include "http/server.h"
 #include "keys/platform_key.h"
 #include "orchestrator/backends.h"
@@ -84,11 +83,14 @@ int main(int argc, char** argv) {
       !status.ok())
     return process.fail(status);
   if (options.payments.provider == shop::PaymentProvider::kStripeLive) {
-    const auto summary =
-        catalogue::withdraw_samples(*catalogue::open_sample_table(), backends.pool);
-    if (!summary.ok()) return process.fail(summary.status());
-    if (!summary->empty())
-      telemetry::log(telemetry::Level::kWarning, "samples_withdrawn", {{"reason", *summary}});
+    const going_live::ShopOptions shop{options.site.name, values.text("public-url"),
+                                       options.mail.smtp.url};
+    const auto changes = going_live::prepare(backends.pool, shop);
+    if (!changes.ok()) return process.fail(changes.status());
+    for (const std::string& change : *changes)
+      telemetry::log(telemetry::Level::kWarning, "going_live", {{"reason", change}});
+    process.readiness().add_warning("live_mode",
+                                    [shop] { return going_live::missing_options(shop); });
   }
   if (const auto& access = backends.operator_access) {
     if (const auto status = access->start(); !status.ok()) return process.fail(status);

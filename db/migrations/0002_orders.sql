@@ -141,6 +141,9 @@ CREATE INDEX orders_with_payment_wakeup ON orders.orders (payment_due_at)
 CREATE INDEX orders_in_review ON orders.orders (review_until) WHERE state = 'in_review';
 CREATE INDEX orders_completed ON orders.orders (completed_transaction, order_id)
   WHERE state = 'completed';
+-- Empty in a live shop.
+CREATE INDEX orders_of_trial ON orders.orders (order_id)
+  WHERE NOT live AND NOT hidden AND state IN ('completed', 'failed', 'rejected', 'canceled');
 
 -- For lists.
 CREATE INDEX orders_of_customer ON orders.orders (customer_id, order_id) WHERE customer_id IS NOT NULL;
@@ -150,7 +153,7 @@ CREATE INDEX orders_by_rare_state ON orders.orders (state, order_id)
 -- Express orders first, then the oldest.
 CREATE INDEX orders_to_pack ON orders.orders ((shipping_class <> 'express'), order_id)
   WHERE state = 'completed' AND fulfilment IN ('unshipped', 'partly_shipped')
-    AND anonymised_at IS NULL;
+    AND anonymised_at IS NULL AND NOT hidden;
 -- The complement of the unshipped orders in orders_to_pack.
 CREATE INDEX orders_by_fulfilment ON orders.orders (fulfilment, order_id)
   WHERE state = 'completed' AND (fulfilment <> 'unshipped' OR anonymised_at IS NOT NULL);
@@ -351,10 +354,10 @@ CREATE TABLE orders.voucher (
 CREATE VIEW orders.voucher_use AS
   SELECT voucher_code FROM orders.orders
   WHERE voucher_code IS NOT NULL AND state NOT IN ('rejected', 'failed', 'canceled')
-    AND fulfilment <> 'canceled';
+    AND fulfilment <> 'canceled' AND NOT hidden;
 CREATE INDEX orders_using_voucher ON orders.orders (voucher_code)
   WHERE voucher_code IS NOT NULL AND state NOT IN ('rejected', 'failed', 'canceled')
-    AND fulfilment <> 'canceled';
+    AND fulfilment <> 'canceled' AND NOT hidden;
 
 -- Shipments, refunds, disputes and withdrawals (section B). Owner: src/shop/fulfilment/fulfilment. All of an
 -- order's rows change under the lock of its row in orders.orders.
@@ -463,7 +466,7 @@ CREATE INDEX refund_sync_due ON orders.refund_sync (due_at);
 CREATE FUNCTION orders.request_refund_sync(requested_order_id text) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   INSERT INTO orders.refund_sync AS sync (order_id)
-  SELECT order_id FROM orders.orders WHERE order_id = requested_order_id
+  SELECT order_id FROM orders.orders WHERE order_id = requested_order_id AND NOT hidden
     AND state || '' IN ('submitting', 'accepted', 'executing', 'needs_attention', 'completed')
   ON CONFLICT (order_id) DO UPDATE
     SET due_at = greatest(now(), sync.lease_until), wakeups = sync.wakeups + 1, tries = 0;
@@ -613,14 +616,14 @@ CREATE VIEW orders.published_disputes AS SELECT order_id, dispute_id, status FRO
 CREATE VIEW orders.published_unmatched_refunds AS
   SELECT order_id, provider_refund_id FROM orders.unmatched_refund;
 
--- For suggestions. Omits anonymised orders. With IS NULL as the condition, a plan that is cached
--- while the table is small could scan orders_with_personal_data.
+-- For suggestions. Omits anonymised and hidden orders. With IS NULL as the condition, a plan that is
+-- cached while the table is small could scan orders_with_personal_data.
 CREATE VIEW orders.published_purchases AS
   SELECT order_id, completed_transaction, customer_id, customer_key,
          ARRAY(SELECT line.book_id FROM orders.order_line line
                WHERE line.order_id = o.order_id ORDER BY line.position) AS book_ids,
          created_at AS ordered_at
-  FROM orders.orders o WHERE state = 'completed' AND num_nulls(anonymised_at) = 1;
+  FROM orders.orders o WHERE state = 'completed' AND num_nulls(anonymised_at) = 1 AND NOT hidden;
 
 -- For fraud detection, which stores nothing about an order that is deleted or anonymised.
 CREATE VIEW orders.published_order_times AS

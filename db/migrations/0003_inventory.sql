@@ -11,7 +11,7 @@ CREATE TABLE inventory.stock (
   initial    bigint NOT NULL,                      -- the sum of the book's adjustments
   held       bigint NOT NULL DEFAULT 0 CHECK (held >= 0),
   sold       bigint NOT NULL DEFAULT 0 CHECK (sold >= 0),
-  fulfilled  bigint NOT NULL DEFAULT 0,            -- sold, and then shipped or refunded unshipped
+  fulfilled  bigint NOT NULL DEFAULT 0,            -- sold, and then shipped, refunded or hidden
   on_hand    bigint GENERATED ALWAYS AS (initial - fulfilled) STORED,
   committed  bigint GENERATED ALWAYS AS (held + sold - fulfilled) STORED,
   free       bigint GENERATED ALWAYS AS (initial - held - sold) STORED,
@@ -32,8 +32,9 @@ CREATE TRIGGER guard BEFORE UPDATE ON inventory.stock FOR EACH ROW
 CREATE TABLE inventory.adjustment (
   book_id       text   COLLATE "C" NOT NULL,
   adjustment_id bigint GENERATED ALWAYS AS IDENTITY,
-  cause         text   NOT NULL CHECK (cause IN ('count', 'shipment', 'refund', 'never_sent', 'lost')),
-  reference     text   CHECK ((reference IS NULL) = (cause = 'count')),  -- a shipment or refund
+  cause         text   NOT NULL CHECK (
+                         cause IN ('count', 'shipment', 'refund', 'never_sent', 'lost', 'trial')),
+  reference     text   CHECK ((reference IS NULL) = (cause = 'count')),  -- a shipment, refund or order
   copies        bigint NOT NULL,  -- counted, or else added to those on hand
   occurred_at   timestamptz NOT NULL,
   change        bigint NOT NULL,  -- of stock.initial

@@ -105,7 +105,7 @@ service:
   type: ClusterIP
   annotations: {}
 
-shopName: ""  # Shown in the pages. The default is "Bookstore".
+shopName: ""  # Shown in the pages. The default is "Bookstore", which live mode refuses.
 # The shop's address for browsers, such as https://example.com/shop. The default is the root of ingress.host.
 publicUrl: ""
 

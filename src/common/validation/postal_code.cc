@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 
 #include "base/check.h"
@@ -60,6 +61,17 @@ bool is_ascii(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return (c & 0x80) == 0; });
 }
 
+// Returns the code without its country prefix, or nullopt if it is invalid.
+std::optional<std::string_view> valid_part(const AddressRule& rule, std::string_view code) {
+  for (const std::string_view prefix :
+       {std::string_view(), rule.country, rule.vehicle_code, kRomanceLanguagePrefix}) {
+    if (code.starts_with(prefix) &&
+        matches_postal_pattern(rule.postal_pattern, code.substr(prefix.size())))
+      return code.substr(prefix.size());
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 NormalisedCode::NormalisedCode(std::string_view input) {
@@ -86,14 +98,14 @@ void NormalisedCode::append(std::string_view ascii) {
 }
 
 bool is_postal_code_of(const AddressRule& rule, std::string_view normalised_code) {
-  if (matches_postal_pattern(rule.postal_pattern, normalised_code)) return true;
-  for (const std::string_view prefix : {rule.country, rule.vehicle_code, kRomanceLanguagePrefix}) {
-    if (!prefix.empty() && normalised_code.starts_with(prefix) &&
-        matches_postal_pattern(rule.postal_pattern, normalised_code.substr(prefix.size()))) {
-      return true;
-    }
-  }
-  return false;
+  return valid_part(rule, normalised_code).has_value();
+}
+
+std::string bare_postal_code(std::string_view country, std::string_view input) {
+  const NormalisedCode code(input);
+  const AddressRule* rule = find_address_rule(country);
+  if (rule == nullptr || rule->postal_pattern.empty()) return std::string(code.text());
+  return std::string(valid_part(*rule, code.text()).value_or(code.text()));
 }
 
 void check_postal_code(const AddressRule& rule, std::string_view input, std::string_view region,

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <string>
 #include <string_view>
 
 #include "validation/country.h"
@@ -40,6 +41,10 @@ class NormalisedCode {
 // Returns true if a normalised code matches the country's pattern, with or without a country prefix
 // ("LV-", "D-").
 bool is_postal_code_of(const AddressRule& rule, std::string_view normalised_code);
+
+// Returns the normalised code without such a prefix: "11201" for "US-11201". An invalid code is
+// only normalised.
+std::string bare_postal_code(std::string_view country, std::string_view input);
 
 // Validates the postal code `input` against the country's pattern and the state or province
 // `region`, and appends at most one error. A code of only zeros counts as missing, because shoppers

@@ -181,10 +181,11 @@ absl::Status LedgerCheck::record(const absl::StatusOr<Comparison>& comparison) {
                              "BOOKSTORE_SANDBOX_DATABASE; for Stripe, --stripe-secret-key-file)")};
     return absl::OkStatus();
   }
-  const std::string reason =
-      absl::StrCat("the database is older than the payment provider: it lacks ", missing.size(),
-                   " of the provider's newest operations, such as ", missing.front(),
-                   "; payments are paused until './bookstore reconcile' has run");
+  const std::string reason = absl::StrCat(
+      "the database is older than the payment provider: it lacks ", missing.size(),
+      " of the provider's newest operations, such as ", missing.front(),
+      "; payments are paused until './bookstore reconcile' has run. If those are from another shop "
+      "on the same Stripe account, first give this one its own --stripe-shop-id");
   if (issue_.code != kProviderAhead)
     telemetry::log(telemetry::Level::kError, "provider_ahead", {{"reason", reason}});
   passed_instance_.clear();

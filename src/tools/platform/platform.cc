@@ -17,6 +17,7 @@
 #include "cluster_record/cluster_record.h"
 #include "contracts/methods.h"
 #include "failure_policy/policy_file.h"
+#include "going_live/going_live.h"
 #include "http/client.h"
 #include "http/public_url.h"
 #include "json/json.h"
@@ -146,13 +147,26 @@ absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(migrate_schema(endpoints_.database, console_, clock_).status());
   BOOKSTORE_RETURN_IF_ERROR(create_service_roles());
   BOOKSTORE_RETURN_IF_ERROR(is_live_mode(options_.settings)
-                                ? withdraw_sample_catalogue(endpoints_.database, console_, clock_)
+                                ? prepare_live_mode()
                                 : load_sample_catalogue(endpoints_.database, console_, clock_));
   BOOKSTORE_RETURN_IF_ERROR(start_backup());
   BOOKSTORE_RETURN_IF_ERROR(start_services());
   BOOKSTORE_RETURN_IF_ERROR(update_config(state_, options_.changes));
   if (backup_) wait_for_backup();
   return wait_for_vectors();
+}
+
+absl::Status Platform::prepare_live_mode() {
+  const auto value = [&](const std::string& name) {
+    const auto found = options_.settings.find(name);
+    return found == options_.settings.end() ? "" : found->second.front();
+  };
+  postgres::Pool pool({.conninfo = endpoints_.database, .connections_max = 1}, clock_);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto changes,
+      going_live::prepare(pool, {value("shop-name"), value("public-url"), value("smtp-url")}));
+  for (const std::string& change : changes) console_.line(change);
+  return absl::OkStatus();
 }
 
 absl::Status Platform::check_policy() const {

@@ -61,6 +61,7 @@ class Platform {
 
  private:
   absl::Status check_policy() const;
+  absl::Status prepare_live_mode();
   absl::Status record_database();
   absl::Status lock_state_folder();
   absl::Status check_http_ports() const;

@@ -114,7 +114,8 @@ def wait_for_message(order, channel, text):
     """Returns the order's message whose status or last error contains `text`."""
     def found():
         page = expect(200, admin(order.platform, "GET", f"/messages?channel={channel}&order_id={order.id}"))
-        return next((item for item in page["items"] if text in item["status"] + item.get("last_error", "")), None)
+        return next((item for item in page["items"] if item["kind"] != "owner"
+                     and text in item["status"] + item.get("last_error", "")), None)
     return wait_for(found, f"a message with '{text}'", TIMEOUT_SECONDS)
 
 
@@ -159,6 +160,7 @@ def test_mail_waits_for_tls_and_login_and_readiness_warns(shop, mailpit):
         assert request(shop, "GET", "/readyz").status == 200
     with mailpit.running():
         mailpit.wait_for_mails(order, 1)
+        wait_for(lambda: "pending" not in sql(shop, "SELECT status FROM orders.message"), "the owner's e-mail")
         wait_for(lambda: "e-mails are waiting" not in shop.run("status", check=False), "the end of the warning")
 
 
@@ -169,8 +171,9 @@ def test_451_is_retried_and_550_fails_until_operator_retries(shop, mailpit):
         assert wait_for_message(order, "email", "recipient with code 451")["status"] == "pending"
         mailpit.refuse_recipients(550)
         assert "550" in wait_for_message(order, "email", "failed")["last_error"]
+        wait_for(lambda: "pending" not in sql(shop, "SELECT status FROM orders.message"), "the owner's e-mail to fail")
         mailpit.refuse_recipients(550, percent=0)
-        assert expect(200, admin(shop, "POST", "/messages/retry")) == {"retried": 1, "has_more": False}
+        assert expect(200, admin(shop, "POST", "/messages/retry")) == {"retried": 2, "has_more": False}
         expect(200, admin(shop, "POST", f"/messages/{wait_for_message(order, 'email', 'delivered')['id']}/retry"))
         first, second = mailpit.wait_for_mails(order, 2)
         assert first["MessageID"] == second["MessageID"]

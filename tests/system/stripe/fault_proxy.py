@@ -44,12 +44,12 @@ class Call:
 
 class FaultProxy(http.server.ThreadingHTTPServer):
     """`choose_fault(call)` returns a key of FAULTS, an HTTP status as text, or None. `after_execution(call, body)`
-    runs before the response is sent. Both run on the proxy's threads."""
+    runs before the response is sent. Both run on the proxy's threads. `live` presents all objects as live mode's."""
     request_queue_size = 256
 
-    def __init__(self, double):
+    def __init__(self, double, live=False):
         super().__init__(("127.0.0.1", 0), _Handler)
-        self.double = double
+        self.double, self.live = double, live
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.calls = []
         self.intent_of = {}  # by payment method
@@ -121,6 +121,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def respond(self, status, body):
         text = json.dumps(body).encode()
+        if self.server.live:
+            text = text.replace(b'"livemode": false', b'"livemode": true')
         self.send_response(status)
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()

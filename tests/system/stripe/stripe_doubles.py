@@ -145,8 +145,12 @@ def stripe_mock():
 def seahaven():
     """Has Stripe's state machine, error codes and idempotency keys. It cannot complete a challenge."""
     python = _python_with("seahaven.requirements.txt", lambda folder: _conda(folder, PYTHON, "pip"))
-    main = ("import seahaven.http as h, seahaven_stripe_world as w, seahaven_stripe_world.http_api as a;"
-            "h.main(w.world, a.handle)")
+    main = """
+import dataclasses, seahaven.http, seahaven_stripe_world.http_api
+def handle(context, request):  # The double does not know this parameter. stripe-mock validates it.
+    request = dataclasses.replace(request, body=request.body.replace(b"use_stripe_sdk=true", b""))
+    return seahaven_stripe_world.http_api.handle(context, request)
+seahaven.http.main(seahaven_stripe_world.world, handle)"""
     return _running(lambda port: [python, "-c", main, "--host", "127.0.0.1", "--port", str(port),
                                   "--reset-options", '{"startup": {"livemode": false}}'], "/worlds/shop")
 
@@ -156,7 +160,14 @@ def localstripe():
     python = _python_with("localstripe.requirements.txt",
                           lambda folder: subprocess.run([sys.executable, "-m", "venv", folder], check=True))
     # Its own command listens on every address and writes its state to a shared file.
-    main = ("import sys; from aiohttp import web; from localstripe import resources, server;"
-            "resources.Store.dump_to_disk = lambda self: None;"
-            "web.run_app(server.app, host='127.0.0.1', port=int(sys.argv[1]))")
+    main = """
+import sys
+from aiohttp import web
+from localstripe import resources, server
+resources.Store.dump_to_disk = lambda self: None
+async def known_parameters(request, read=server.get_post_data, **options):  # stripe-mock validates the others.
+    data = await read(request, **options)
+    return {name: data[name] for name in data if name not in ("description", "shipping", "use_stripe_sdk")}
+server.get_post_data = known_parameters
+web.run_app(server.app, host="127.0.0.1", port=int(sys.argv[1]))"""
     return _running(lambda port: [python, "-c", main, str(port)])

@@ -42,11 +42,12 @@ def folder():
         yield pathlib.Path(private, "shop")
 
 
-def live_options(folder):
+def live_options(folder, public_url="https://quill.example"):
     for name, secret in [("secret.key", SECRET_KEY), ("webhook.secret", WEBHOOK_SECRET)]:
         (folder / name).touch(0o600)
         (folder / name).write_text(secret + "\n")
     return ["--payment-provider=stripe", "--stripe-publishable-key=pk_live_" + "p" * 24,
+            "--shop-name=Quill", "--smtp-url=smtp://127.0.0.1:9", f"--public-url={public_url}",
             "--stripe-api-url=http://127.0.0.1:9", f"--stripe-secret-key-file={folder}/secret.key",
             f"--stripe-webhook-secret-file={folder}/webhook.secret"]
 
@@ -79,8 +80,7 @@ def test_live_mode_on_the_example_fails_before_anything_starts(platform, folder)
 
 def test_live_shop_keeps_its_secrets_apart_and_reloads_only_valid_settings(platform, folder):
     make_own(folder)
-    output = platform.up(*live_options(folder), "--shop-settings", folder / "shop.toml",
-                         "--public-url", f"{platform.url}/books")
+    output = platform.up(*live_options(folder, f"{platform.url}/books"), "--shop-settings", folder / "shop.toml")
     url = f"{platform.url}/books"
     assert "Stripe, live mode, for Quill & Co GmbH" in output
     assert "bk_0" not in get(f"{url}/v1/books")
@@ -144,10 +144,10 @@ def test_trial_shop_that_goes_live_sells_only_its_own_books(platform, folder, su
         peers = [f"--{name}=127.0.0.1:9" for name in ("verification", "fraud", "suggestions", "payment", "executor")]
         # The port is in use, so this orchestrator exits where it would begin to serve.
         result = subprocess.run(
-            [ROOT / "build/release/bin/orchestrator", *live_options(folder)[:2], settings, "--database", role,
+            [ROOT / "build/release/bin/orchestrator", *live_options(folder)[:5], settings, "--database", role,
              "--key-file", platform.state / "platform.key", f"--listen=127.0.0.1:{platform.port}",
              "--metrics-listen=127.0.0.1:0", *peers], capture_output=True, text=True, timeout=120)
-        assert "samples_withdrawn" in result.stdout + result.stderr
+        assert "sample books: removed 340" in result.stdout + result.stderr
     assert re.findall(r"^(?:bk|own)_\d+", platform.run("export"), re.MULTILINE) == ["own_1"]
 
 

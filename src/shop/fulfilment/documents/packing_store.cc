@@ -14,7 +14,7 @@ namespace {
 // Has the predicate and the key of the index orders_to_pack.
 constexpr postgres::Statement kToPack{R"(
   SELECT order_id FROM orders.orders
-  WHERE state = 'completed' AND fulfilment IN ('unshipped', 'partly_shipped')
+  WHERE state = 'completed' AND fulfilment IN ('unshipped', 'partly_shipped') AND NOT hidden
     AND anonymised_at IS NULL AND (shipping_class <> 'express', order_id) >
       (EXISTS (SELECT FROM orders.orders WHERE order_id = $1 AND shipping_class <> 'express'), $1)
   ORDER BY shipping_class <> 'express', order_id LIMIT $2)"};
@@ -27,7 +27,7 @@ constexpr postgres::Statement kIsbns{
 constexpr postgres::Statement kTaskCounts{R"(
   SELECT
     (SELECT count(*) FROM (SELECT FROM orders.orders WHERE state = 'completed'
-       AND fulfilment IN ('unshipped', 'partly_shipped') AND anonymised_at IS NULL
+       AND fulfilment IN ('unshipped', 'partly_shipped') AND anonymised_at IS NULL AND NOT hidden
      ORDER BY shipping_class <> 'express', order_id LIMIT $1) o) AS to_pack,
     (SELECT count(*) FROM (SELECT FROM orders.orders WHERE state = 'in_review'
      ORDER BY review_until LIMIT $1) o) AS in_review,
@@ -35,21 +35,21 @@ constexpr postgres::Statement kTaskCounts{R"(
      ORDER BY state, order_id LIMIT $1) o) AS needs_attention)"};
 
 constexpr postgres::Statement kTasks{R"(
-  SELECT order_id, kind, min(since) AS since FROM (
-    (SELECT order_id, 'withdrawal', declared_at FROM orders.withdrawal
-     WHERE closed_at IS NULL ORDER BY 3 LIMIT $1) UNION ALL
-    (SELECT order_id, 'refund_failed', status_changed_at FROM orders.refund
-     WHERE status = 'failed' ORDER BY 3 LIMIT $1) UNION ALL
-    (SELECT order_id, 'refund_unknown', status_changed_at FROM orders.refund
-     WHERE status = 'unknown' ORDER BY 3 LIMIT $1) UNION ALL
-    (SELECT order_id, 'unmatched_refund', found_at FROM orders.unmatched_refund
-     ORDER BY 3 LIMIT $1) UNION ALL
-    (SELECT order_id, 'dispute', opened_at FROM orders.dispute
-     WHERE status IN ('open', 'inquiry') ORDER BY 3 LIMIT $1) UNION ALL
-    (SELECT order_id, 'dispute_lost', opened_at FROM orders.dispute d WHERE status = 'lost'
-       AND (SELECT fulfilment FROM orders.orders WHERE order_id = d.order_id)
-           IN ('unshipped', 'partly_shipped') ORDER BY 3 LIMIT $1)
-  ) task (order_id, kind, since) GROUP BY order_id, kind ORDER BY 3, order_id, kind)"};
+  SELECT order_id, kind, since FROM (
+    SELECT order_id, kind, min(since) AS since,
+      row_number() OVER (PARTITION BY kind ORDER BY min(since), order_id) AS number
+    FROM (
+      SELECT order_id, 'withdrawal', declared_at FROM orders.withdrawal WHERE closed_at IS NULL
+      UNION ALL SELECT order_id, 'refund_' || status, status_changed_at FROM orders.refund
+        WHERE status IN ('failed', 'unknown')
+      UNION ALL SELECT order_id, 'unmatched_refund', found_at FROM orders.unmatched_refund
+      UNION ALL SELECT order_id, 'dispute', opened_at FROM orders.dispute
+        WHERE status IN ('open', 'inquiry')
+      UNION ALL SELECT order_id, 'dispute_lost', opened_at FROM orders.dispute d
+        WHERE status = 'lost' AND (SELECT fulfilment FROM orders.orders WHERE order_id = d.order_id)
+          IN ('unshipped', 'partly_shipped')
+    ) task (order_id, kind, since) WHERE NOT orders.is_hidden(order_id) GROUP BY order_id, kind) open
+  WHERE number <= $1 ORDER BY since, order_id, kind)"};
 
 constexpr postgres::Statement kShortfalls{R"(
   SELECT book_id, on_hand, committed, coalesce(

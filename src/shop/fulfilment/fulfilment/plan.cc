@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "fulfilment/record.h"
+#include "validation/postal_code.h"
 
 namespace bookstore::fulfilment {
 namespace {
@@ -270,8 +271,12 @@ std::optional<Rejection> check_recipient(const Record& record, const RecipientRe
     return refused("Nothing is left to ship. To send a parcel again, void its shipment first.");
   const orders::Address& from = record.destination.address;
   const orders::Address& to = request.destination->address;
-  if (shop::have_same_charges(settings, {from.country, from.region, from.postal_code},
-                              {to.country, to.region, to.postal_code}, record.order.created_at_ms))
+  const auto destination = [](const orders::Address& address) {
+    return shop::Destination{address.country, address.region,
+                             validation::bare_postal_code(address.country, address.postal_code)};
+  };
+  if (shop::have_same_charges(settings, destination(from), destination(to),
+                              record.order.created_at_ms))
     return std::nullopt;
   return invalid_field(
       from.country != to.country ? "/shipping_address/country"

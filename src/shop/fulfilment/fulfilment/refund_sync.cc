@@ -57,11 +57,14 @@ constexpr Statement kRefundSummary{
     "count(*) FILTER (WHERE status = 'unknown') AS unknown, "
     "count(*) FILTER (WHERE status = 'pending' AND status_changed_at < now() - interval '3 days' "
     " OR status = 'requested' AND status_changed_at < now() - interval '1 hour') AS overdue, "
-    "(SELECT count(*) FROM orders.unmatched_refund) AS unmatched, "
-    "(SELECT count(*) FROM orders.dispute WHERE status IN ('open', 'inquiry')) AS open_disputes, "
+    "(SELECT count(*) FROM orders.unmatched_refund "
+    " WHERE NOT orders.is_hidden(order_id)) AS unmatched, "
+    "(SELECT count(*) FROM orders.dispute WHERE status IN ('open', 'inquiry') "
+    " AND NOT orders.is_hidden(order_id)) AS open_disputes, "
     "(SELECT ceil(extract(epoch FROM min(due_at) - now()) * 1000)::bigint FROM orders.refund_sync) "
     " AS next_sync_ms "
-    "FROM orders.refund WHERE status NOT IN ('succeeded', 'paid_outside')"};
+    "FROM orders.refund WHERE status NOT IN ('succeeded', 'paid_outside') "
+    "AND NOT orders.is_hidden(order_id)"};
 
 void store_unmatched(Change& change, const std::vector<UnmatchedRefund>& refunds) {
   std::vector<std::string> ids;

@@ -38,6 +38,8 @@ std::optional<Outcome> check_command(const Command& command, const Record& recor
                                      const std::optional<UsedKey>& key) {
   if (record.order.state != orders::State::kCompleted)
     return Outcome{Rejection{"order_not_completed", ""}};
+  if (record.hidden)
+    return Outcome{Rejection{"action_refused", "This trial order was not paid with real money."}};
   if (key) {
     if (key->same) return Outcome{.id = key->id};
     return Outcome{Rejection{"key_reused", "Use a new key for another request.",

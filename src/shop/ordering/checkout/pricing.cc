@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "validation/postal_code.h"
+
 namespace bookstore::checkout {
 namespace {
 
@@ -113,8 +115,10 @@ PricingError error_of_refusal(shop::Refusal refusal, const CartRequest& request,
 std::optional<PricingError> apply_rules(const CartRequest& request,
                                         const std::map<std::string, CataloguePrice>& prices,
                                         const PricingRules& rules, PricedOrder& priced) {
-  shop::Cart cart{.currency = priced.total.currency,
-                  .destination = {request.country, request.region, request.postal_code}};
+  shop::Cart cart{
+      .currency = priced.total.currency,
+      .destination = {request.country, request.region,
+                      validation::bare_postal_code(request.country, request.postal_code)}};
   if (request.shipping_class) cart.shipping_class = orders::to_text(*request.shipping_class);
   if (!request.voucher.empty())
     cart.voucher = rules.voucher.value_or(shop::Voucher{.disabled = true});

@@ -11,6 +11,6 @@ bookstore_library(NAME ordering_routes LAYER 6
        order_routes.cc personal_data_routes.cc retention_worker.cc settings_watch.cc shop_routes.cc stripe_webhook.cc
        subscriptions.cc timeline_routes.cc voucher_routes.cc
   DEPS api base catalogue_core catalogue_routes causality checkout checkout_core contracts crypto documents_core
-       executor_client failure_policy fulfilment fulfilment_core http ids json money orders orders_core outbox
+       executor_client failure_policy fulfilment fulfilment_core http i18n ids json money orders orders_core outbox
        postgres process rpc shop_core shop_settings stripe_event telemetry validation vouchers
   EXTERNAL absl threads)

@@ -67,7 +67,7 @@ constexpr Statement kEndOfSearch{
     "ORDER BY order_id DESC OFFSET $3::bigint - 1 LIMIT 2"};
 // Every search word must occur in the name.
 constexpr postgres::JoinedStatement kSearch{"SELECT ", kOrderColumns, kViewColumns, R"(
-  FROM orders.orders WHERE order_id > $1 AND order_id < $2
+  FROM orders.orders WHERE order_id > $1 AND order_id < $2 AND NOT hidden
     AND ($4 = '' OR state = $4) AND ($5 = '' OR fulfilment = $5)
     AND ((SELECT orders.plain($6) <> '') AND NOT EXISTS (
         SELECT FROM regexp_split_to_table(orders.plain($6), ' ') AS word
@@ -81,12 +81,12 @@ constexpr postgres::JoinedStatement kByFulfilment{
     "SELECT ", kOrderColumns, kViewColumns,
     "FROM orders.orders WHERE order_id > $1 AND order_id < $2 AND order_id = ANY(ARRAY("
     "(SELECT order_id FROM orders.orders WHERE state = 'completed' "
-    " AND (fulfilment <> 'unshipped' OR anonymised_at IS NOT NULL) "
+    " AND (fulfilment <> 'unshipped' OR anonymised_at IS NOT NULL) AND NOT hidden "
     " AND fulfilment >= $4 AND (fulfilment, order_id) < ($4, $2) "
     " ORDER BY fulfilment DESC, order_id DESC LIMIT $3) "
     "UNION ALL SELECT order_id FROM unnest(ARRAY[false, true]) AS later, LATERAL ("
     " SELECT order_id FROM orders.orders WHERE $4 = 'unshipped' AND state = 'completed' "
-    " AND fulfilment = 'unshipped' AND anonymised_at IS NULL "
+    " AND fulfilment = 'unshipped' AND anonymised_at IS NULL AND NOT hidden "
     " AND (shipping_class <> 'express') >= later "
     " AND (shipping_class <> 'express', order_id) < (later, $2) "
     " ORDER BY shipping_class <> 'express' DESC, order_id DESC LIMIT $3) unshipped)) "
@@ -231,8 +231,9 @@ absl::StatusOr<OrderList> list_orders(postgres::Pool& pool, const ListQuery& que
   if (!query.search.empty()) return search_orders(pool, query, low, high, deadline);
   if (by_fulfilment)
     return list_of(pool.query(kByFulfilment, {low, high, query.limit, query.fulfilment}, deadline));
-  std::string sql = absl::StrCat("SELECT ", kOrderColumns, kViewColumns,
-                                 "FROM orders.orders WHERE order_id > $1 AND order_id < $2");
+  std::string sql =
+      absl::StrCat("SELECT ", kOrderColumns, kViewColumns,
+                   "FROM orders.orders WHERE order_id > $1 AND order_id < $2", " AND NOT hidden");
   // The state is a literal, because a generic plan cannot use a partial index for a parameter.
   if (query.state) sql += " AND state = '" + std::string(to_text(*query.state)) + "'";
   sql += oldest_first ? " ORDER BY order_id LIMIT $3" : " ORDER BY order_id DESC LIMIT $3";

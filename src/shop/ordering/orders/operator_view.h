@@ -121,7 +121,7 @@ struct OrderList {
 };
 
 // Returns one page. A non-terminal `state` without a search is listed oldest first; everything else
-// newest first.
+// newest first. Hidden trial orders are found only by their full id or e-mail address.
 absl::StatusOr<OrderList> list_orders(postgres::Pool& pool, const ListQuery& query,
                                       base::Deadline deadline);
 

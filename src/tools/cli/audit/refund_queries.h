@@ -72,7 +72,10 @@ wrong (name, subject, expected, found) AS (
   SELECT 'fulfilled', book_id, format('%s shipped or refunded unshipped', coalesce(copies, 0)),
          format('%s', fulfilled)
   FROM (SELECT book_id COLLATE "default", fulfilled FROM inventory.stock) s
-  LEFT JOIN (SELECT book_id, sum(shipped + unshipped) AS copies FROM lines GROUP BY 1) l USING (book_id)
+  LEFT JOIN (
+    SELECT book_id,
+      sum(CASE WHEN hidden AND state = 'completed' THEN ordered ELSE shipped + unshipped END) AS copies
+    FROM lines LEFT JOIN pg_temp.orders USING (order_id) GROUP BY 1) l USING (book_id)
   WHERE $2 AND fulfilled <> coalesce(copies, 0)
   UNION ALL
   SELECT 'restocked', refund_id, format('%s of %s added to stock', coalesce(restocked, 0), book_id),
@@ -85,15 +88,17 @@ SELECT *, count(*) OVER () AS wrong FROM wrong ORDER BY name, subject LIMIT $1)s
 
 // Compares the shop's refunds with pg_temp.provider_refunds, which was copied from time $2 on. A
 // refund of the provider is booked if it belongs to the newest attempt of a refund that has its
-// amount and is not recorded as unpaid. An order is skipped if an attempt has changed since $2, or
-// if the refund worker is about to read the provider. The corrective refunds of resolved payments
-// and the refunds of unsold orders (docs/protocol.md A7) belong to no refund of the shop.
+// amount and is not recorded as unpaid. An order is skipped if it is hidden, if an attempt has
+// changed since $2, or if the refund worker is about to read the provider. The corrective refunds
+// of resolved payments and the refunds of unsold orders (docs/protocol.md A7) belong to no refund
+// of the shop.
 inline constexpr postgres::Statement kAuditProviderRefunds{R"sql(
 WITH changing AS (
   SELECT order_id COLLATE "default" FROM pg_temp.published_refund_attempts
   WHERE changed_at BETWEEN $2::timestamptz AND clock_timestamp()
   UNION SELECT order_id FROM pg_temp.refund
   WHERE status_changed_at BETWEEN $2::timestamptz AND clock_timestamp()
+  UNION SELECT order_id FROM pg_temp.orders WHERE hidden
   UNION SELECT order_id FROM orders.refund_sync
   WHERE lease_until > now() OR (wakeups > 0 AND due_at > now() - interval '1 minute')),
 listed AS (

@@ -73,13 +73,4 @@ absl::Status load_sample_catalogue(const std::string& url, terminal::Console& co
   return absl::OkStatus();
 }
 
-absl::Status withdraw_sample_catalogue(const std::string& url, terminal::Console& console,
-                                       const base::Clock& clock) {
-  postgres::Pool pool({.conninfo = url, .connections_max = 1}, clock);
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string summary,
-                             catalogue::withdraw_samples(*catalogue::open_sample_table(), pool));
-  if (!summary.empty()) console.line(summary);
-  return absl::OkStatus();
-}
-
 }  // namespace bookstore::platform

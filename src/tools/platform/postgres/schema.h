@@ -28,8 +28,4 @@ absl::StatusOr<postgres::MigrationReport> migrate_schema(postgres::Connection& c
 absl::Status load_sample_catalogue(const std::string& url, terminal::Console& console,
                                    const base::Clock& clock);
 
-// Takes the sample books off sale; see catalogue::withdraw_samples().
-absl::Status withdraw_sample_catalogue(const std::string& url, terminal::Console& console,
-                                       const base::Clock& clock);
-
 }  // namespace bookstore::platform

@@ -1,0 +1,5 @@
+bookstore_library(NAME going_live LAYER 4
+  HDRS going_live.h
+  SRCS going_live.cc
+  DEPS base catalogue catalogue_tables postgres
+  EXTERNAL absl)

@@ -72,7 +72,7 @@ TEST_F(Review, ApprovedOrderExecutesOnceAndReplaysOriginalResponse) {
   ASSERT_TRUE(listed.ok()) << listed.status();
   EXPECT_NE(listed->body.find(id), std::string::npos) << listed->body;
 
-  const auto approved = admin("POST", "/" + id + "/approve", R"({"by":"ada"})");
+  const auto approved = admin("POST", "/" + id + "/approve", "{}");
   ASSERT_TRUE(approved.ok()) << approved.status();
   EXPECT_EQ(approved->status, 200) << approved->body;
   EXPECT_EQ(wait_for_outcome(id), "completed");

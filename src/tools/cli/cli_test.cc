@@ -155,20 +155,19 @@ TEST_F(CliTest, ShowPrintsContributionsAndLabelOrWhyTheyAreMissing) {
 TEST_F(CliTest, DeclineAsFraudSendsLabelAndPrintsWarning) {
   EXPECT_EQ(run({"orders", "review", kId, "--approve", "--fraud"}), kExitUsage);
   post_.body = R"({"status":"rejected","warning":"No label."})";
-  EXPECT_EQ(run({"orders", "review", kId, "--decline", "--fraud", "--by", "ada"}), kExitSuccess);
-  EXPECT_EQ(sent_.back().body, R"({"by":"ada","label":"fraud"})");
+  EXPECT_EQ(run({"orders", "review", kId, "--decline", "--fraud"}), kExitSuccess);
+  EXPECT_EQ(sent_.back().body, R"({"label":"fraud"})");
   EXPECT_THAT(err_, HasSubstr("warning: No label."));
 }
 
 TEST_F(CliTest, ReviewReadsOrderAndSendsItsEtag) {
-  EXPECT_EQ(run({"orders", "review", kId, "--approve", "--reason", "known", "--by", "ada"}),
-            kExitSuccess);
+  EXPECT_EQ(run({"orders", "review", kId, "--approve", "--reason", "known"}), kExitSuccess);
   EXPECT_EQ(out_, std::string(kId) + " is accepted\n");
   ASSERT_EQ(sent_.size(), 2u);
   EXPECT_EQ(sent_[1].path, std::string("/admin/v1/orders/") + kId + "/approve");
   EXPECT_EQ(sent_[1].if_match, "\"2\"");
   EXPECT_EQ(sent_[1].token, "Bearer " + std::string(64, 'a'));
-  EXPECT_EQ(sent_[1].body, R"({"by":"ada","reason":"known"})");
+  EXPECT_EQ(sent_[1].body, R"({"reason":"known"})");
   EXPECT_EQ(run({"orders", "review", kId, "--decline"}), kExitSuccess);
   EXPECT_THAT(sent_.back().path, HasSubstr("/decline"));
 }
@@ -249,10 +248,9 @@ TEST_F(CliTest, BreakersExplainsOpenBreakersAndSendsOverride) {
   EXPECT_EQ(run({"breakers", "open", "payment/execution"}), kExitUsage) << "without a reason";
   EXPECT_EQ(run({"breakers", "release", "payment"}), kExitUsage);
   EXPECT_THAT(sent_, IsEmpty());
-  EXPECT_EQ(run({"breakers", "open", "payment/execution", "--reason", "new keys", "--by", "ada"}),
-            kExitSuccess);
+  EXPECT_EQ(run({"breakers", "open", "payment/execution", "--reason", "new keys"}), kExitSuccess);
   EXPECT_EQ(sent_.at(0).path, "/admin/v1/breakers/payment/execution/forced_open");
-  EXPECT_EQ(sent_.at(0).body, R"({"by":"ada","reason":"new keys"})");
+  EXPECT_EQ(sent_.at(0).body, R"({"reason":"new keys"})");
   EXPECT_THAT(out_, ::testing::Not(HasSubstr("fraud")));
 }
 

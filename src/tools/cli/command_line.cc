@@ -260,21 +260,14 @@ CLI::Option* add_duration(CLI::App& command, const std::string& name, base::Dura
   return command.add_option_function<std::string>(name, parse, description)->type_name("DURATION");
 }
 
-void add_operator_name(CLI::App& command, std::string& name) {
-  command.add_option("--by", name, "operator name to record (default: the token's name)")
-      ->type_name("NAME");
-}
-
 void ActionNote::declare(CLI::App& command, bool reason_required) {
   command.add_option("--reason", reason, "reason to record (never shown to shoppers)")
       ->required(reason_required)
       ->type_name("TEXT");
-  add_operator_name(command, by);
 }
 
 json::Object ActionNote::request_body() const {
   json::Object body;
-  if (!by.empty()) body["by"] = by;
   if (!reason.empty()) body["reason"] = reason;
   return body;
 }

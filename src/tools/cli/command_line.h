@@ -81,12 +81,9 @@ struct DurationRange {
 CLI::Option* add_duration(CLI::App& command, const std::string& name, base::DurationMs& value_ms,
                           const std::string& description, DurationRange range = {});
 
-// Adds --by, the name that the admin API records with an action.
-void add_operator_name(CLI::App& command, std::string& name);
-
-// Who performs an action on an order or a breaker, and why.
+// The reason for an action on an order or a breaker.
 struct ActionNote {
-  std::string by, reason;
+  std::string reason;
 
   void declare(CLI::App& command, bool reason_required);
   json::Object request_body() const;

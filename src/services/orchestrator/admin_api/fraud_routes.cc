@@ -170,13 +170,10 @@ api::DeferredResult set_label(rpc::Client& fraud, api::Call& call) {
   PutLabelsRequest request;
   contracts::fraud::Label& label = *request.add_labels()->mutable_label();
   label.set_order_id(order_id.value);
-  std::string by;
+  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::read_body_fields(
+      call, [&](checkout::FieldReader& reader) { read_label_fields(reader, label); }));
   BOOKSTORE_RETURN_IF_ERROR(
-      ordering_routes::read_body_fields(call, [&](checkout::FieldReader& reader) {
-        read_label_fields(reader, label);
-        by = ordering_routes::read_operator_name(call, reader);
-      }));
-  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::complete_labels(call.pool(), by, request));
+      ordering_routes::complete_labels(call.pool(), call.token().name, request));
   const auto report = [](const PutLabelsReply& reply) -> api::JsonResult {
     if (!reply.errors().empty()) return label_problem(reply.errors(0));
     return label_report(reply, /*dry_run=*/false);
@@ -244,9 +241,7 @@ constexpr api::Route kImportFraudLabels{
     .scope = operators::kOrders,
     .audit = "fraud_label.import",
     .parameters = {{"dry_run", R"({"type": "boolean", "default": false})",
-                    "Checks the file without storing anything."},
-                   {"by", R"({"type": "string", "maxLength": 100})",
-                    "The name of the operator. The default is the name of the token."}},
+                    "Checks the file without storing anything."}},
     .body = {.media = {"application/octet-stream"}, .bytes_max = kLabelFileBytesMax},
     .responses = {{200, "The labels that were stored or, in a dry run, would be stored.",
                    "FraudLabelReport"},
@@ -256,42 +251,25 @@ constexpr api::Route kImportFraudLabels{
     .problems = {"invalid_parameter", "validation_failed", "fraud_service_unavailable"},
 };
 
-struct LabelImportQuery {
-  bool dry_run = false;
-  std::string by;
-};
-
-absl::StatusOr<LabelImportQuery> parse_label_import_query(api::Call& call) {
-  LabelImportQuery query;
-  std::vector<http::ProblemError> errors;
-  json::Object fields;
-  for (const auto& [name, value] : call.request().query) {
-    if (name == "dry_run" && (value == "true" || value == "false")) {
-      query.dry_run = value == "true";
-    } else if (name == "by" && catalogue::printable(value)) {
-      fields["by"] = value;
-    } else {
-      errors.push_back({"query", "unknown", "Valid parameters are dry_run=true|false and by."});
-    }
-  }
-  checkout::FieldReader reader(fields, "", errors);
-  query.by = ordering_routes::read_operator_name(call, reader);
-  if (errors.empty()) return query;
-  if (errors.back().pointer == "/by") errors.back().pointer = "query:by";
-  return api::problem("invalid_parameter", "", errors);
-}
-
 api::DeferredResult import_labels(rpc::Client& fraud, api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const LabelImportQuery query, parse_label_import_query(call));
-  if (query.dry_run) call.extend_audit_target("dry run");
+  bool dry_run = false;
+  for (const auto& [name, value] : call.request().query) {
+    if (name != "dry_run" || (value != "true" && value != "false")) {
+      return api::problem("invalid_parameter", "",
+                          {{"query", "unknown", "The only parameter is dry_run=true|false."}});
+    }
+    dry_run = value == "true";
+  }
+  if (dry_run) call.extend_audit_target("dry run");
   auto file = parse_label_file(call.take_body());
   if (!file.ok()) return api::problem("validation_failed", base::view(file.status().message()));
-  file->request.set_dry_run(query.dry_run);
-  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::complete_labels(call.pool(), query.by, file->request));
+  file->request.set_dry_run(dry_run);
+  BOOKSTORE_RETURN_IF_ERROR(
+      ordering_routes::complete_labels(call.pool(), call.token().name, file->request));
   if (file->request.ByteSizeLong() > kLabelRequestBytesMax)
     return api::problem("validation_failed", "the file has too many labels; split it");
   const auto report = [lines = std::move(file->lines),
-                       dry_run = query.dry_run](const PutLabelsReply& reply) -> api::JsonResult {
+                       dry_run](const PutLabelsReply& reply) -> api::JsonResult {
     if (reply.errors().empty()) return label_report(reply, dry_run);
     return api::problem("validation_failed", describe_label_errors(lines, reply));
   };
@@ -395,7 +373,7 @@ api::DeferredResult put_list_entry(rpc::Client& fraud, api::Call& call) {
   BOOKSTORE_RETURN_IF_ERROR(
       ordering_routes::read_body_fields(call, [&](checkout::FieldReader& reader) {
         read_list_entry_fields(reader, call.clock().wall_ms(), request);
-        request.set_created_by(ordering_routes::read_operator_name(call, reader));
+        request.set_created_by(call.token().name);
       }));
   if (!request.order_id().empty()) call.extend_audit_target(request.order_id());
   // call_fraud() keeps `call` alive.

@@ -46,8 +46,7 @@ class FraudRoutesTest : public ApiTest {
 TEST_F(FraudRoutesTest, ReviewLabelsApprovalAsGenuineAndOnlyExplicitFindingAsFraud) {
   reply_to_labels();
   for (const auto& [action, body, is_fraud] :
-       {std::tuple("approve", R"({"by":"ada"})", false),
-        std::tuple("decline", R"({"by":"ada","label":"fraud"})", true)}) {
+       {std::tuple("approve", "{}", false), std::tuple("decline", R"({"label":"fraud"})", true)}) {
     const std::string id = order_in_review();
     EXPECT_THAT(admin("POST", "orders/" + id + "/" + action, body).body,
                 ::testing::Not(HasSubstr("warning")));
@@ -57,7 +56,7 @@ TEST_F(FraudRoutesTest, ReviewLabelsApprovalAsGenuineAndOnlyExplicitFindingAsFra
     EXPECT_EQ(sent.label().order_id(), id);
     EXPECT_EQ(sent.label().fraud(), is_fraud);
     EXPECT_EQ(sent.label().source(), contracts::fraud::LABEL_SOURCE_REVIEW);
-    EXPECT_EQ(sent.label().recorded_by(), "ada");
+    EXPECT_EQ(sent.label().recorded_by(), "admin");
     EXPECT_EQ(sent.customer_email(), "ada@example.org");
     EXPECT_EQ(sent.billing_address().city(), "London");
   }
@@ -122,7 +121,7 @@ TEST_F(FraudRoutesTest, ImportReportsRejectedLabelWithItsLine) {
   error.set_message("There is no such order.");
   reply_to_labels(reply);
   const std::string line = std::string(kNoOrder) + ",fraud,chargeback\n";
-  const auto response = admin("POST", "fraud/labels/import?dry_run=true&by=ada",
+  const auto response = admin("POST", "fraud/labels/import?dry_run=true",
                               "order_id,label,source\n" + line + "\n" + line);
   EXPECT_EQ(response.status, 422);
   EXPECT_THAT(response.body, HasSubstr("line 4, column order_id: There is no such order."));

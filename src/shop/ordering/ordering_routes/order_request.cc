@@ -9,7 +9,6 @@ namespace bookstore::ordering_routes {
 namespace {
 
 constexpr size_t kReasonMax = 500;
-constexpr size_t kNameMax = 100;
 
 // Returns the start of the day that lies `days_later` after the parameter's date.
 std::optional<base::WallMs> parse_day(const http::Request& request, const std::string& name,
@@ -98,16 +97,10 @@ absl::Status read_body_fields(api::Call& call, const ReadFields& read) {
   return errors.empty() ? absl::OkStatus() : api::problem("validation_failed", "", errors);
 }
 
-std::string read_operator_name(const api::Call& call, checkout::FieldReader& reader) {
-  const std::string by = reader.optional_text("by", kNameMax);
-  return by.empty() ? call.token().name : by;
-}
-
 absl::StatusOr<ActionRequest> read_action(api::Call& call, const ReadFields& read_more) {
-  ActionRequest action{.revision = api::required_revision(call.request())};
+  ActionRequest action{.by = call.token().name, .revision = api::required_revision(call.request())};
   BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
     action.reason = reader.optional_text("reason", kReasonMax);
-    action.by = read_operator_name(call, reader);
     if (read_more) read_more(reader);
   }));
   return action;

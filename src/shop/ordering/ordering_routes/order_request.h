@@ -88,15 +88,12 @@ absl::Status read_body_fields(api::Call& call, const ReadFields& read);
 struct ActionRequest {
   // Free text of up to 500 characters; may be empty.
   std::string reason;
-  // The operator's self-reported name, up to 100 characters, or else the name of the token.
+  // The name of the caller's token.
   std::string by;
   // Expected order revision, from If-Match. Unset if the header is absent or `*`; 0, which matches
   // no order, if it is malformed.
   std::optional<int64_t> revision;
 };
-
-// Reads the optional field `by`, like ActionRequest::by.
-std::string read_operator_name(const api::Call& call, checkout::FieldReader& reader);
 
 // Parses the optional JSON body and the If-Match header. `read_more` may read further fields. Fails
 // like read_body_fields().

@@ -123,11 +123,11 @@ TEST_F(AdminOrderRoutesTest, ReviewChecksRevisionAndStoresOperatorAndReason) {
   EXPECT_EQ(code(post_action("approve", {{"If-Match", "\"9\""}})), "revision_mismatch");
   EXPECT_EQ(code(post_action("approve", {{"If-Match", "yes"}})), "revision_mismatch");
   const auto declined =
-      post_action("decline", {{"If-Match", "\"3\""}}, R"({"reason":"a stolen card","by":"ada"})");
+      post_action("decline", {{"If-Match", "\"3\""}}, R"({"reason":"a stolen card"})");
   EXPECT_EQ(declined.status, 200) << declined.body;
   EXPECT_THAT(declined.body, HasSubstr("\"status\":\"rejected\""));
   const auto row = sql("SELECT reviewed_by, review_note FROM orders.orders");
-  EXPECT_EQ(row.row_or_die().text("reviewed_by"), "ada");
+  EXPECT_EQ(row.row_or_die().text("reviewed_by"), "admin");
   EXPECT_EQ(row.row_or_die().text("review_note"), "a stolen card");
   EXPECT_EQ(code(post_action("approve")), "not_in_review");
   EXPECT_EQ(code(admin_request("POST", std::string("orders/") + kNoOrder + "/approve")),
@@ -169,7 +169,7 @@ TEST_F(AdminOrderRoutesTest, RetryAndAbortReturnExecutorResult) {
 TEST_F(AdminOrderRoutesTest, InvalidBodyIsRejectedWithoutSideEffects) {
   EXPECT_EQ(code(post_action("approve", {}, "{")), "malformed_json");
   EXPECT_EQ(code(post_action("approve", {}, "[]")), "validation_failed");
-  EXPECT_EQ(code(post_action("approve", {}, R"({"by":{}})")), "validation_failed");
+  EXPECT_EQ(code(post_action("approve", {}, R"({"by":"ada"})")), "validation_failed");
   EXPECT_EQ(code(post_action("approve", {}, R"({"becuase":"x"})")), "validation_failed");
   EXPECT_EQ(post_action("approve", {{"Content-Type", "text/plain"}}, "yes").status, 415);
   EXPECT_EQ(get_order().at("status"), "in_review");

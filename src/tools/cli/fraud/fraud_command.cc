@@ -16,7 +16,7 @@ constexpr size_t kLabelFileBytesMax = 4 << 20;  // The admin API's limit.
 
 // The parsed arguments, shared by the subcommand callbacks.
 struct FraudAdminArguments {
-  std::string order_id, label, source, known_at, subject, target, note, cursor, by;
+  std::string order_id, label, source, known_at, subject, target, note, cursor;
   std::filesystem::path file;
   bool dry_run = false;
   int days = 90, limit = 50;
@@ -64,7 +64,7 @@ Outcome list_fraud_labels(const FraudAdminArguments& arguments, Shop& shop) {
 }
 
 Outcome set_fraud_label(const FraudAdminArguments& arguments, Shop& shop) {
-  json::Object body{{"label", arguments.label}, {"source", arguments.source}, {"by", arguments.by}};
+  json::Object body{{"label", arguments.label}, {"source", arguments.source}};
   if (!arguments.known_at.empty()) body["known_at"] = arguments.known_at;
   BOOKSTORE_ASSIGN_OR_RETURN(
       const json::Value report,
@@ -91,8 +91,7 @@ Outcome import_fraud_labels(const FraudAdminArguments& arguments, Shop& shop) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string contents,
                              base::read_file(arguments.file, kLabelFileBytesMax));
   const auto response = client->upload(
-      absl::StrCat("/fraud/labels/import?dry_run=", arguments.dry_run ? "true" : "false",
-                   "&by=", http::percent_encode(arguments.by)),
+      absl::StrCat("/fraud/labels/import?dry_run=", arguments.dry_run ? "true" : "false"),
       "text/csv", contents);
   if (response.ok() && response->status == 422) {
     return exit_error(kExitFailure,
@@ -140,8 +139,7 @@ Outcome add_fraud_entry(const std::string& list, const FraudAdminArguments& argu
   const bool is_order = target.starts_with("ord_") && target.find('@') == std::string::npos;
   const json::Object body{{is_order ? "order_id" : "value", target},
                           {"days", arguments.days},
-                          {"note", arguments.note},
-                          {"by", arguments.by}};
+                          {"note", arguments.note}};
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value entry,
                              shop.post("/fraud/lists/" + list + "/" + arguments.subject, body));
   if (shop.as_json) return print_json(entry);
@@ -191,7 +189,6 @@ void add_label_import(CommandLine& line, CLI::App* labels, FraudAdminArguments& 
                                             "Import labels from a CSV file", import_fraud_labels);
   import->add_option("file", arguments.file, "CSV file")->required()->type_name("FILE");
   import->add_flag("--dry-run", arguments.dry_run, "check the file without storing anything");
-  add_operator_name(*import, arguments.by);
   import->footer(
       "The file has a header line and at most 5,000 labels. If a line is invalid, nothing is\n"
       "stored. The column known_at is optional, and further columns are ignored:\n\n"
@@ -221,7 +218,6 @@ void add_label_commands(CommandLine& line, CLI::App* fraud, FraudAdminArguments&
   set->add_option("--known-at", arguments.known_at,
                   "when it became known: a date in UTC or an RFC 3339 time (default: now)")
       ->type_name("TIME");
-  add_operator_name(*set, arguments.by);
   set->footer(
       "Example:\n"
       "  bookstore fraud labels set ORDER fraud --source chargeback --known-at 2026-03-14");
@@ -241,7 +237,6 @@ void add_entry_command(CommandLine& line, CLI::App* fraud, FraudAdminArguments& 
       ->capture_default_str()
       ->check(CLI::Range(1, 365));
   command->add_option("--note", arguments.note, "reason for the entry, without personal data");
-  add_operator_name(*command, arguments.by);
   command->footer(footer);
 }
 

@@ -302,7 +302,9 @@ TEST_F(CliTest, ImportWithUrlUploadsTheFileAndReportsRejectedLines) {
                  "1970-01-01 00:01Z"}),
             kExitFailure);
   ASSERT_EQ(sent_.size(), 1u);
-  EXPECT_EQ(sent_[0].query, "dry_run=true;recount=false;counted_at_ms=60000;map=A&B=price;");
+  EXPECT_EQ(sent_[0].query, "dry_run=true;recount=false;counted_at_ms=60000;file_name=" +
+                                std::filesystem::path(token_file_).filename().string() +
+                                ";map=A&B=price;");
   EXPECT_EQ(sent_[0].body, std::string(64, 'a') + "\n");
   EXPECT_THAT(out_, HasSubstr(":3: no price\n2 new, 0 changed, 0 unchanged, 1 rejected"));
   EXPECT_EQ(run({"import", token_file_.c_str(), "--only"}), kExitUsage);

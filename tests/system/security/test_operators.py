@@ -76,7 +76,9 @@ def test_commands_that_bypass_http_are_audited(shop, tmp_path):
     (tmp_path / "stock.csv").write_text("id,stock\nbk_0002,77\n")
     shop.run("import", tmp_path / "stock.csv")
     shop.run("cluster", "settings", "--executing", 32)
-    assert audit_log(shop, "--actor", OS_USER)[-2:] == [("catalogue.import", "", "ok"), ("cluster.settings", "", "ok")]
+    assert audit_log(shop, "--actor", OS_USER)[-2:] == [
+        ("catalogue.import", "stock.csv: 0 added, 0 changed, 1 counted, 0 removed, 0 rejected", "ok"),
+        ("cluster.settings", "", "ok")]
 
 
 @pytest.mark.long

@@ -45,6 +45,16 @@ TEST_F(AuditLogRouteTest, DamagedEntryIsMarkedAndOlderEntriesFollow) {
   EXPECT_TRUE(older.at("damage").is_null());
 }
 
+TEST_F(AuditLogRouteTest, ImportNamesItsFileAndCounts) {
+  send("POST", "/admin/v1/catalogue/import?currency=EUR&file_name=new%1Bbooks.csv", bearer_,
+       "id,title,price\nemma,Emma,8.50\nnot,Priced,x\n");
+  operators::Access& access = *platform_->backends.operator_access;
+  ASSERT_TRUE(access.start().ok());
+  ASSERT_TRUE(access.synchronize().ok());
+  EXPECT_EQ(audit_page("?limit=1").at("items").at(0).at("target"),
+            "new books.csv: 1 added, 0 changed, 0 counted, 0 removed, 1 rejected");
+}
+
 TEST_F(AuditLogRouteTest, CardNumberInPathIsMasked) {
   send("DELETE", "/admin/v1/books/4539%201488%200343%206467", bearer_);
   operators::Access& access = *platform_->backends.operator_access;

@@ -9,6 +9,7 @@
 #include "catalogue/files/import_file.h"
 #include "catalogue/price.h"
 #include "catalogue_routes/routes.h"
+#include "checkout/api/card_number.h"
 #include "json/json.h"
 #include "telemetry/log.h"
 
@@ -60,13 +61,18 @@ api::DeferredResult dispatch_with_lock(const ImportFlag& taken, api::Call& call,
 struct ImportRequest {
   catalogue::ImportOptions options;
   catalogue::SourceOptions source;
+  std::string file_name;
 };
 
 // Stores one query parameter in `request`. Returns what is wrong with its value, an empty string
 // if it is valid, or nullopt if there is no such parameter.
 std::optional<std::string> read_import_parameter(const std::string& name, const std::string& value,
                                                  ImportRequest& request) {
-  auto& [options, source] = request;
+  auto& [options, source, file_name] = request;
+  if (name == "file_name") {
+    file_name = checkout::contains_card_number(value) ? "[card number]" : value;
+    return "";
+  }
   if (name == "dry_run" || name == "recount") {
     (name == "dry_run" ? options.dry_run : options.recount) = value == "true";
     return value == "true" || value == "false" ? "" : "Must be true or false.";
@@ -95,9 +101,9 @@ absl::StatusOr<ImportRequest> parse_import_request(const api::Call& call) {
   for (const auto& [name, value] : call.request().query) {
     const auto error = read_import_parameter(name, value, request);
     if (!error) {
-      errors.push_back(
-          {"query", "unknown",
-           "Valid parameters are dry_run, recount, counted_at_ms, currency, country and map."});
+      errors.push_back({"query", "unknown",
+                        "Valid parameters are dry_run, recount, counted_at_ms, currency, country, "
+                        "map and file_name."});
     } else if (!error->empty()) {
       errors.push_back({"query:" + name, "invalid", *error});
     }
@@ -110,6 +116,8 @@ api::Result run_import(const ImportRequest& request, api::Call& call) {
   std::istringstream body(call.take_body());
   const auto report =
       catalogue::import_file(body, 0, request.source, call.pool(), call.clock(), request.options);
+  call.extend_audit_target(catalogue::import_audit_target(request.file_name, report));
+  if (request.options.dry_run) call.extend_audit_target("(dry run)");
   if (absl::IsInvalidArgument(report.status())) {
     return api::problem("validation_failed",
                         catalogue::displayable(base::str(report.status().message())));
@@ -161,6 +169,7 @@ constexpr api::Route kImportBooks{
           "several currencies."},
          {"country", R"({"type": "string", "pattern": "^[A-Za-z]{2}$"})",
           "The shop's ISO 3166-1 alpha-2 country, for ONIX prices that differ by territory."},
+         {"file_name", "string", "The name of the file, for the audit log."},
          {"map", R"({"type": "array", "items": {"type": "string", "pattern": "^.+=[^=]+$"}})",
           "`COLUMN=FIELD` reads a column of a table as one of the report's `fields`, or as "
           "`ignore`."}},

@@ -161,7 +161,8 @@ absl::StatusOr<catalogue::ImportReport> run_import(const ImportOptions& options,
                              [&](const base::Progress& progress) { console.progress(progress); });
   console.end_progress();
   if (!options.dry_run) {
-    record_command(pool.conninfo(), "catalogue.import", "",
+    record_command(pool.conninfo(), "catalogue.import",
+                   catalogue::import_audit_target(options.file.filename().string(), report),
                    report.ok() && report->read_error.empty());
   }
   if (report.ok()) return report;
@@ -199,6 +200,7 @@ Outcome upload_catalogue(Shop& shop, const ImportOptions& options,
                                   "&recount=", options.recount ? "true" : "false");
   // The API refuses a time in the future, which a new file has because of kTickMs.
   if (counted_at_ms < source.now_ms) absl::StrAppend(&path, "&counted_at_ms=", counted_at_ms);
+  path += "&file_name=" + http::percent_encode(options.file.filename().string());
   if (!source.currency.empty()) path += "&currency=" + source.currency;
   if (!source.country.empty()) path += "&country=" + source.country;
   for (const std::string& mapping : options.mapping)

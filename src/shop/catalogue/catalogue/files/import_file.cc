@@ -6,6 +6,7 @@
 #include <streambuf>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "base/text/utf8.h"
 #include "catalogue/book_names.h"
@@ -228,6 +229,17 @@ json::Object preview_json(const BookRow& row) {
 }
 
 }  // namespace
+
+std::string import_audit_target(std::string_view file_name,
+                                const absl::StatusOr<ImportReport>& report) {
+  constexpr size_t kNameBytesMax = 255;
+  std::string target = displayable(file_name.substr(0, kNameBytesMax));
+  if (!report.ok()) return target;
+  return absl::StrCat(target, target.empty() ? "" : ": ", report->inserted, " added, ",
+                      report->changed, " changed, ", report->recounts.count, " counted, ",
+                      report->withdrawn + report->removed, " removed, ", report->bad_lines.count,
+                      " rejected");
+}
 
 std::string displayable(std::string_view text) {
   std::string result;

@@ -50,6 +50,11 @@ std::optional<std::pair<std::string, std::string>> read_mapping(const std::strin
 // has at most `listed_max` entries. Thread-safe.
 json::Object import_report_json(const ImportReport& report, bool dry_run, size_t listed_max);
 
+// Returns the target of an import's audit entry, such as "stock.csv: 1 added, 0 changed, 2 counted,
+// 0 removed, 0 rejected". `file_name` may be empty.
+std::string import_audit_target(std::string_view file_name,
+                                const absl::StatusOr<ImportReport>& report);
+
 // Returns text from a file in a form that is safe for JSON and for a terminal: control characters
 // become spaces, and invalid UTF-8 becomes U+FFFD.
 std::string displayable(std::string_view text);

@@ -341,10 +341,10 @@ $$;
 -- The importer writes the URL, and the cover fetcher downloads the image (docs/adr/0042).
 CREATE TABLE catalogue.cover (
   book_id      text PRIMARY KEY,
-  url          text NOT NULL,
+  url          text NOT NULL,  -- may be empty if the image was uploaded
   next_try_at  timestamptz DEFAULT now(),  -- NULL after a download or a permanent failure
   tries        integer NOT NULL DEFAULT 0,
-  -- The last downloaded image, which may be from an earlier URL. Its name is a hash of its bytes.
+  -- The last image, which may be an upload or from an earlier URL. Its name is a hash of its bytes.
   name         text CHECK (name ~ '^[0-9a-f]{32}$'),
   content_type text,
   width        integer,

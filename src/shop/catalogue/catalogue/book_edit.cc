@@ -41,7 +41,7 @@ absl::StatusOr<EditResult> write_edit(postgres::Transaction& transaction, BookRo
   options.recount = true;
   options.typed = true;
   BOOKSTORE_RETURN_IF_ERROR(import_rows(transaction, {&row, 1}, options).status());
-  if (row.cover_url.empty())
+  if (row.cover_url.empty() && !before.cover_url.empty())
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kClearCover, {id}).status());
   if (row.cover_url != before.cover_url)
     BOOKSTORE_RETURN_IF_ERROR(Store::bump_revision(transaction, id));

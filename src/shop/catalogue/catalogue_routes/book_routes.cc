@@ -213,6 +213,7 @@ void add_routes(api::Routes& routes, const Services& services) {
   routes.add(kGetCover, get_cover);
   add_recommendation_routes(routes, services.suggestions);
   add_edit_routes(routes);
+  add_stock_list_route(routes);
   add_import_routes(routes);
   add_exclusion_routes(routes);
 }

@@ -3,6 +3,7 @@
 #include "catalogue/import/import.h"
 #include "catalogue_routes/book_record.h"
 #include "catalogue_routes/routes.h"
+#include "covers/store.h"
 #include "ids/ids.h"
 #include "json/json.h"
 #include "telemetry/log.h"
@@ -155,6 +156,52 @@ absl::Status delete_book(api::Call& call) {
   return absl::OkStatus();
 }
 
+constexpr api::Route kUploadCover{
+    .method = "PUT",
+    .path = "/admin/v1/books/{id}/cover",
+    .id = "uploadCover",
+    .summary = "Upload the cover of a book",
+    .description =
+        "Stores a JPEG, PNG or WebP image of up to 2 MiB and 6000 pixels per side, with its "
+        "metadata. The format is recognised from the content. The image stays until the book's "
+        "`cover_url` changes.",
+    .scope = operators::kCatalogue,
+    .audit = "cover.upload",
+    .parameters = {{"id", "BookId"}},
+    .body = {.media = {"application/octet-stream"}, .bytes_max = covers::kImageBytesMax},
+    .responses = {{204, "The image was stored."},
+                  {413, "The request body exceeds 2 MiB, or 64 KiB without an admin token."}},
+    .problems = {"no_such_book", "validation_failed"},
+};
+absl::Status put_cover(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto book_id, edited_book_id(call));
+  const std::string bytes = call.take_body();
+  const auto image = covers::validate_image(bytes);
+  if (!image.ok()) return api::problem("validation_failed", base::view(image.status().message()));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const bool found, covers::Store(call.pool()).upload(book_id, *image, bytes, call.deadline()));
+  return found ? absl::OkStatus() : api::problem("no_such_book");
+}
+
+constexpr api::Route kDeleteCover{
+    .method = "DELETE",
+    .path = "/admin/v1/books/{id}/cover",
+    .id = "deleteCover",
+    .summary = "Remove the cover of a book",
+    .description = "Removes the image and the book's `cover_url`.",
+    .scope = operators::kCatalogue,
+    .audit = "cover.delete",
+    .parameters = {{"id", "BookId"}},
+    .responses = {{204, "The book has no cover."}},
+    .problems = {"no_such_book"},
+};
+absl::Status delete_cover(api::Call& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto book_id, edited_book_id(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool found,
+                             covers::Store(call.pool()).remove(book_id, call.deadline()));
+  return found ? absl::OkStatus() : api::problem("no_such_book");
+}
+
 }  // namespace
 
 void add_edit_routes(api::Routes& routes) {
@@ -162,6 +209,8 @@ void add_edit_routes(api::Routes& routes) {
   routes.add(kGetBookRecord, get_book_record);
   routes.add(kReplaceBook, put_book);
   routes.add(kDeleteBook, delete_book);
+  routes.add(kUploadCover, put_cover);
+  routes.add(kDeleteCover, delete_cover);
 }
 
 }  // namespace bookstore::catalogue_routes

@@ -17,6 +17,23 @@ class BookEditRoutesTest : public ApiTest {
   static json::Object record_of(const http::Response& response) {
     return json::parse(response.body).value().as_object();
   }
+  // Returns the ids of a page of the list, each followed by a space.
+  std::string listed(const std::string& query) {
+    const json::Object page = record_of(admin("GET", "?" + query));
+    std::string ids;
+    for (const json::Value& item : page.at("items").as_array())
+      ids += std::string(item.at("book").at("id").as_string()) + " ";
+    return ids;
+  }
+  http::Response upload(const std::string& book_id, const std::string& bytes) {
+    return send(
+        "PUT", "/admin/v1/books/" + book_id + "/cover",
+        {{"Authorization", operator_bearer()}, {"Content-Type", "application/octet-stream"}},
+        bytes);
+  }
+  static std::string png() {
+    return {"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x1e\0\0\0\x2d\x08\x02", 26};
+  }
   static json::Object minimal() {
     return {{"title", "Tides"}, {"price", {{"currency", "EUR"}, {"minor", 700}}}};
   }
@@ -65,6 +82,59 @@ TEST_F(BookEditRoutesTest, StockChangesOnlyWithCount) {
   EXPECT_EQ(
       record_of(tasks).at("shortfalls"),
       *json::parse(R"([{"book_id": "dune", "title": "Tides", "on_hand": 0, "committed": 1}])"));
+}
+
+TEST_F(BookEditRoutesTest, ListIsSortedFilteredAndPaged) {
+  sql("DELETE FROM catalogue.book WHERE book_id <> 'dune'");
+  sql("UPDATE inventory.stock SET sold = initial");
+  json::Object used = minimal();
+  used.insert({{"id", "t1"}, {"isbn13", "9780306406157"}, {"condition", "good"}, {"stock", 4}});
+  ASSERT_EQ(admin("POST", "", used).status, 201);
+  for (const auto& [query, ids] :
+       std::vector<std::pair<std::string, std::string>>{{"q=", "dune t1 "},
+                                                        {"sort=-title", "t1 dune "},
+                                                        {"sort=price", "t1 dune "},
+                                                        {"sort=on_hand", "t1 dune "},
+                                                        {"sort=available", "dune t1 "},
+                                                        {"stock=available", "t1 "},
+                                                        {"stock=low", "dune "},
+                                                        {"stock=sold_out", "dune "},
+                                                        {"condition=used", "t1 "},
+                                                        {"q=TID", "t1 "},
+                                                        {"q=t1", "t1 "},
+                                                        {"q=0-306-40615-2", "t1 "},
+                                                        {"q=tides&condition=new", ""},
+                                                        {"q=%27%5C%26", ""},
+                                                        {"limit=1", "dune "},
+                                                        {"limit=1&cursor=1", "t1 "}})
+    EXPECT_EQ(listed(query), ids) << query;
+  EXPECT_EQ(record_of(admin("GET", "?limit=1")).at("next_cursor"), "1");
+  EXPECT_TRUE(record_of(admin("GET", "?limit=2")).at("next_cursor").is_null());
+  for (const std::string name : {"q", "stock", "condition", "cover", "sort", "cursor", "limit"})
+    EXPECT_THAT(admin("GET", "?" + name + "=%01").body, testing::HasSubstr("query:" + name));
+}
+
+TEST_F(BookEditRoutesTest, UploadedCoverIsServedAndSurvivesAnEdit) {
+  EXPECT_EQ(code(upload("dune", "<svg/>")), "validation_failed");
+  EXPECT_EQ(code(upload("dune", png().replace(18, 1, "\x7f"))), "validation_failed") << "too wide";
+  EXPECT_EQ(code(upload("unknown", png())), "no_such_book");
+  ASSERT_EQ(upload("dune", png()).status, 204);
+  ASSERT_EQ(admin("PUT", "/dune", minimal()).status, 200);
+  const json::Object book = record_of(get("/v1/books/dune"));
+  EXPECT_EQ(get(std::string(book.at("cover").at("url").as_string())).body, png());
+  EXPECT_EQ(listed("q=dune&cover=missing"), "");
+  EXPECT_EQ(admin("DELETE", "/dune/cover").status, 204);
+  EXPECT_EQ(listed("q=dune&cover=missing"), "dune ");
+}
+
+TEST_F(BookEditRoutesTest, UploadCancelsTheDownloadOfAnUnchangedUrl) {
+  json::Object record = minimal();
+  record["cover_url"] = "http://127.0.0.1:1/a.png";
+  ASSERT_EQ(admin("PUT", "/dune", record).status, 200);
+  ASSERT_EQ(upload("dune", png()).status, 204);
+  ASSERT_EQ(admin("PUT", "/dune", record).status, 200);
+  EXPECT_EQ(sql("SELECT 1 FROM catalogue.cover WHERE width = 30 AND next_try_at IS NULL").rows(),
+            1u);
 }
 
 TEST_F(BookEditRoutesTest, OutdatedRevisionReturns412) {

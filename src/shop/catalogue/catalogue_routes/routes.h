@@ -19,14 +19,16 @@ struct Services {
   rpc::Client& suggestions;
 };
 
-// Adds the catalogue's API: books, covers, exclusions and the three groups below. The web pages are
+// Adds the catalogue's API: books, covers, exclusions and the groups below. The web pages are
 // in storefront.h.
 void add_routes(api::Routes& routes, const Services& services);
 
 // Adds the lists of similar and recommended books.
 void add_recommendation_routes(api::Routes& routes, rpc::Client& suggestions);
-// Adds the routes with which an operator adds, reads, replaces and removes one book.
+// Adds the routes with which an operator adds, reads, replaces and removes one book or its cover.
 void add_edit_routes(api::Routes& routes);
+// Adds the operator's list of books with their stock.
+void add_stock_list_route(api::Routes& routes);
 // Adds the import and the export of books and stock. A process runs one of the two at a time; a
 // second request gets 503.
 void add_import_routes(api::Routes& routes);

@@ -3,7 +3,8 @@
 bookstore_library(NAME covers_core LAYER 1
   HDRS image_info.h public_address.h
   SRCS image_info.cc public_address.cc
-  DEPS base)
+  DEPS base
+  EXTERNAL absl)
 
 bookstore_library(NAME covers LAYER 4
   HDRS fetcher.h store.h

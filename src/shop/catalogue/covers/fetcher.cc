@@ -42,15 +42,6 @@ constexpr base::DurationMs kPollIntervalMs = 5'000;
 constexpr base::DurationMs kDatabaseTimeoutMs = 5'000;
 constexpr int64_t kAttemptsMax = 6;
 constexpr base::Backoff kDownloadBackoff{.initial_ms = 60'000, .multiplier = 4};
-constexpr int kDimensionMax = 6'000;
-
-absl::StatusOr<ImageInfo> validate_image(std::string_view bytes) {
-  const auto image = read_image_info(bytes);
-  if (!image) return absl::InvalidArgumentError("the file is not a JPEG, PNG or WebP image");
-  if (image->width > kDimensionMax || image->height > kDimensionMax)
-    return absl::InvalidArgumentError("the image is wider or taller than 6000 pixels");
-  return *image;
-}
 
 }  // namespace
 

@@ -17,7 +17,7 @@ struct DownloadPolicy {
   // prevents DNS rebinding. Returning false blocks the connection.
   std::function<bool(const base::IpAddress&)> may_connect;
   // Maximum size of the response body.
-  size_t bytes_max = 2 << 20;
+  size_t bytes_max = kImageBytesMax;
   // For the whole transfer, including redirects.
   base::DurationMs timeout_ms = 15'000;
 };

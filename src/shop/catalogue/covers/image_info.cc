@@ -74,4 +74,13 @@ std::optional<ImageInfo> read_image_info(std::string_view text) {
   return image;
 }
 
+absl::StatusOr<ImageInfo> validate_image(std::string_view bytes) {
+  constexpr int kDimensionMax = 6'000;
+  const auto image = read_image_info(bytes);
+  if (!image) return absl::InvalidArgumentError("the file is not a JPEG, PNG or WebP image");
+  if (image->width > kDimensionMax || image->height > kDimensionMax)
+    return absl::InvalidArgumentError("the image is wider or taller than 6000 pixels");
+  return *image;
+}
+
 }  // namespace bookstore::covers

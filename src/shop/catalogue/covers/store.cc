@@ -25,12 +25,43 @@ constexpr Statement kClaim{
     "RETURNING book_id, url, tries AS attempts"};
 constexpr Statement kSave{
     "UPDATE catalogue.cover SET next_try_at = NULL, name = $3, content_type = $4, width = $5, "
-    " height = $6, bytes = $7 WHERE book_id = $1 AND url = $2"};
+    " height = $6, bytes = $7 WHERE book_id = $1 AND url = $2 AND next_try_at IS NOT NULL"};
 constexpr Statement kReschedule{
     "UPDATE catalogue.cover SET next_try_at = now() + $3::bigint * interval '1 ms' "
-    "WHERE book_id = $1 AND url = $2"};
+    "WHERE book_id = $1 AND url = $2 AND next_try_at IS NOT NULL"};
 constexpr Statement kRead{
     "SELECT content_type, bytes FROM catalogue.cover WHERE name = $1 LIMIT 1"};
+constexpr Statement kUpload{R"(
+  INSERT INTO catalogue.cover (book_id, url, next_try_at, name, content_type, width, height, bytes)
+  SELECT book_id, '', NULL, $2, $3, $4, $5, $6 FROM catalogue.book WHERE book_id = $1
+  ON CONFLICT (book_id) DO UPDATE
+    SET next_try_at = NULL, name = $2, content_type = $3, width = $4, height = $5, bytes = $6
+  RETURNING book_id)"};
+constexpr Statement kRemove{
+    "WITH removed AS (DELETE FROM catalogue.cover WHERE book_id = $1) "
+    "SELECT book_id FROM catalogue.book WHERE book_id = $1"};
+
+std::string name_of_image(std::string_view bytes) {
+  return base::to_hex(crypto::sha256(bytes).substr(0, kNameBytes));
+}
+
+// Runs `statement` and gives the book a new revision. Returns whether the statement returned a row.
+absl::StatusOr<bool> change_cover(postgres::Pool& pool, const std::string& book_id,
+                                  const Statement& statement,
+                                  const std::vector<postgres::Param>& params,
+                                  base::Deadline deadline) {
+  bool found = false;
+  const absl::Status status = postgres::in_transaction(
+      pool, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
+        // First, because an import also takes the import lock before the cover's row.
+        BOOKSTORE_RETURN_IF_ERROR(catalogue::Store::bump_revision(transaction, book_id));
+        BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(statement, params));
+        found = !rows.empty();
+        return absl::OkStatus();
+      });
+  if (!status.ok()) return status;
+  return found;
+}
 
 }  // namespace
 
@@ -40,16 +71,23 @@ absl::StatusOr<std::optional<DownloadJob>> Store::claim(base::Deadline deadline)
 
 absl::Status Store::save(const DownloadJob& job, const ImageInfo& image, std::string_view bytes,
                          base::Deadline deadline) {
-  const std::string name = base::to_hex(crypto::sha256(bytes).substr(0, kNameBytes));
-  return postgres::in_transaction(
-      pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
-        BOOKSTORE_RETURN_IF_ERROR(
-            transaction
-                .query(kSave, {job.book_id, job.url, name, std::string(image.content_type),
-                               image.width, image.height, postgres::Bytes{std::string(bytes)}})
-                .status());
-        return catalogue::Store::bump_revision(transaction, job.book_id);
-      });
+  return change_cover(pool_, job.book_id, kSave,
+                      {job.book_id, job.url, name_of_image(bytes), image.content_type, image.width,
+                       image.height, postgres::Bytes{std::string(bytes)}},
+                      deadline)
+      .status();
+}
+
+absl::StatusOr<bool> Store::upload(const std::string& book_id, const ImageInfo& image,
+                                   std::string_view bytes, base::Deadline deadline) {
+  return change_cover(pool_, book_id, kUpload,
+                      {book_id, name_of_image(bytes), image.content_type, image.width, image.height,
+                       postgres::Bytes{std::string(bytes)}},
+                      deadline);
+}
+
+absl::StatusOr<bool> Store::remove(const std::string& book_id, base::Deadline deadline) {
+  return change_cover(pool_, book_id, kRemove, {book_id}, deadline);
 }
 
 absl::Status Store::reschedule(const DownloadJob& job, std::optional<base::DurationMs> delay_ms,

@@ -33,12 +33,19 @@ class Store {
   absl::StatusOr<std::optional<DownloadJob>> claim(base::Deadline deadline);
 
   // Stores the image and increments the book's revision, which is its ETag. Discards the image, and
-  // still returns OK, if the book's cover URL has changed since the claim.
+  // still returns OK, if the book's cover URL has changed or an image was uploaded since the claim.
   absl::Status save(const DownloadJob& job, const ImageInfo& image, std::string_view bytes,
                     base::Deadline deadline);
   // Schedules a retry after `delay_ms`, or abandons the download if `delay_ms` is nullopt.
   absl::Status reschedule(const DownloadJob& job, std::optional<base::DurationMs> delay_ms,
                           base::Deadline deadline);
+
+  // Replaces a book's image and cancels its download. The cover URL stays, so that importing the
+  // same URL again keeps this image. Returns false if there is no such book.
+  absl::StatusOr<bool> upload(const std::string& book_id, const ImageInfo& image,
+                              std::string_view bytes, base::Deadline deadline);
+  // Removes a book's image and cover URL. Returns false if there is no such book.
+  absl::StatusOr<bool> remove(const std::string& book_id, base::Deadline deadline);
 
   // Returns the image whose content hash is `name` (catalogue::CoverImage::name), or NotFound.
   absl::StatusOr<Cover> read(const std::string& name, base::Deadline deadline);

@@ -86,6 +86,7 @@ std::map<std::string, Callers> expected_callers() {
       {"GET /admin/v1/packing/slips", read},
       {"GET /admin/v1/orders/{id}/receipt", read},
       {"GET /admin/v1/sales/export", read},
+      {"GET /admin/v1/sales/summary", read},
       {"GET /admin/v1/events", read},
       {"GET /admin/v1/faults", read},
       {"GET /admin/v1/fraud/labels", read},

@@ -2,7 +2,7 @@
 bookstore_library(NAME fulfilment_routes LAYER 7
   HDRS mail.h outbox_routes.h refund_worker.h routes.h
   SRCS fulfilment_routes.cc mail.cc outbox_routes.cc packing_routes.cc paid_order_routes.cc refund_worker.cc
-       sandbox_route.cc
+       sales_summary_route.cc sandbox_route.cc
   DEPS api base checkout_core contracts crypto documents documents_core failure_policy fulfilment fulfilment_core
-       i18n keys ordering_routes outbox outbox_core postgres process rpc shop_core telemetry validation
+       i18n keys money ordering_routes outbox outbox_core postgres process rpc shop_core telemetry validation
   EXTERNAL absl)

@@ -77,6 +77,32 @@ class FulfilmentRoutesTest : public ApiTest {
   std::string id_;
 };
 
+TEST_F(FulfilmentRoutesTest, SalesSummaryDeductsRefundsAndOmitsOldAndHiddenOrders) {
+  const auto summary = [&] {
+    return *json::parse(
+        get("/admin/v1/sales/summary", {{"Authorization", operator_bearer()}}).body);
+  };
+  EXPECT_EQ(summary().at_pointer("/days/0/total/minor"), 2598);
+  EXPECT_EQ(summary().at_pointer("/bestsellers/0/copies"), 2);
+  EXPECT_EQ(summary().at("low_stock"), json::Array());
+
+  sql("UPDATE inventory.stock SET sold = initial - 1");
+  ASSERT_EQ(post("refunds", R"("reason":"r","lines":[{"book_id":"dune","quantity":1}])").status,
+            202);
+  sql("UPDATE orders.refund SET created_at = (SELECT updated_at FROM orders.orders)");
+  EXPECT_EQ(summary().at_pointer("/days/0/total/minor"), 1299);
+  EXPECT_EQ(summary().at_pointer("/days/0/orders"), 1);
+  EXPECT_EQ(summary().at_pointer("/low_stock/0/copies"), 1);
+
+  sql("UPDATE orders.orders SET hidden = true");
+  for (const char* list : {"days", "bestsellers", "low_stock"})
+    EXPECT_EQ(summary().at(list), json::Array()) << list;
+
+  sql("UPDATE orders.orders SET hidden = false, updated_at = now() - interval '32 days'");
+  EXPECT_EQ(summary().at_pointer("/days/0/total/minor"), -1299);
+  EXPECT_EQ(summary().at("bestsellers"), json::Array());
+}
+
 TEST_F(FulfilmentRoutesTest, InvalidRequestNamesItsFieldAndChangesNothing) {
   const json::Value before = fulfilment();
   const std::string three = R"("lines":[{"book_id":"dune","quantity":3}])";

@@ -22,6 +22,8 @@ void add_sandbox_route(api::Routes& routes, rpc::Client& payment, shop::PaymentP
 // Adds the read-only routes of the owner's day: the tasks, the orders to pack, pick lists, packing
 // slips, receipts and the sales export.
 void add_packing_routes(api::Routes& routes, const CurrentShop& current_shop);
+// Adds the route for this month's sales, the bestsellers and low stock.
+void add_sales_summary_route(api::Routes& routes, const CurrentShop& current_shop);
 // Adds the buyer's routes for a completed order: its shipments and refunds, the withdrawal and the
 // receipt. Each requires the token of the order's customer or of an order link.
 void add_paid_order_routes(api::Routes& routes, const CurrentShop& current_shop);
@@ -32,6 +34,7 @@ inline void add_routes(api::Routes& routes, const RefundServices& services,
   add_fulfilment_routes(routes, services, current_shop);
   add_sandbox_route(routes, services.payment, provider);
   add_packing_routes(routes, current_shop);
+  add_sales_summary_route(routes, current_shop);
   add_paid_order_routes(routes, current_shop);
 }
 

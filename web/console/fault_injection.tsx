@@ -6,7 +6,7 @@ import { ApiError, fetchJson } from './api';
 import { FAULTS, expected, type Fault } from './faults';
 import { useFeed } from './feed';
 import { count, duration, plural, time } from './format';
-import { RecentEvents } from './overview';
+import { RecentEvents } from './cluster';
 import { RadioGroup, StatusIcon } from './components';
 import { Axis, HatchPattern, type TimeRange } from './time_chart';
 import { Rows } from './rows';

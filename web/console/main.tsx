@@ -6,7 +6,7 @@ import { ApiError, onSignedOut, renewSession, signOut, type Token } from './api'
 import { AuditLog } from './audit_log';
 import { FaultInjectionPage, fetchFaultState } from './fault_injection';
 import { Breakers } from './breakers';
-import { Catalogue } from './catalogue';
+import { Catalogue } from './import_export';
 import { useFeed } from './feed';
 import { Fraud } from './fraud';
 import { Packing } from './fulfilment/packing';
@@ -14,7 +14,7 @@ import { summarizeHealth } from './health_summary';
 import { Messages } from './messages/messages';
 import { OrderPage } from './order';
 import { Orders } from './orders';
-import { Overview } from './overview';
+import { Overview } from './cluster';
 import { StatusIcon } from './components';
 import { NeedsScope, TokenProvider, useSessionRenewal, useToken } from './session';
 import { SignIn } from './sign_in';

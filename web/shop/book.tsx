@@ -5,7 +5,7 @@ import { BookFacts, People } from './book_facts';
 import { useReturnCount } from './cache';
 import { t } from './messages';
 import { customerRequest } from './customer';
-import { cover } from './covers';
+import { cover } from '../shared/covers';
 import { cart, useStore } from './storage';
 import { BookItem, Cover, BookGrid, Stock, Title, bookUrl, conditionText, money, offerText, formatSuggestionReason } from './components';
 import { PriceNote } from './shop_info';

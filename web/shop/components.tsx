@@ -1,7 +1,7 @@
 // Components and formatting helpers that several shop pages use.
 import { memo, useState, type ReactNode } from 'react';
 import { cachedBook, type SuggestionReason, type Book, type CoverImage } from './api';
-import { cover, type Shape } from './covers';
+import { cover, type Shape } from '../shared/covers';
 import { hasMessage, t } from './messages';
 import { LOCALE } from '../shared/locale';
 import { money, type Money } from '../shared/money';

@@ -24,6 +24,7 @@ async function withEditor(t, work) {
 async function open(page, query) {
   await page.getByLabel('Find a book').fill(query);
   await page.keyboard.press('Enter');
+  await page.locator('tbody tr:only-child').getByRole('button', { name: /^Change/ }).click();
   await field(page, 'Title').waitFor();
 }
 
@@ -107,5 +108,5 @@ test('unsaved input is discarded only after a confirmation', (t) => withEditor(t
     assert.equal(await field(page, 'Subtitle').inputValue(), 'Draft');
   }
   await confirming(other, 'accept');
-  await button(page, 'Change Quokka editor-first').waitFor();
+  await page.getByRole('heading', { name: 'Change Quokka editor-second' }).waitFor();
 }));

@@ -22,6 +22,7 @@ test('the session survives a reload and ends on sign-out', async (t) => {
   await page.getByText('This token is incorrect, expired or revoked.').waitFor();
   await page.getByLabel('Token').fill(TOKEN());
   await page.getByRole('button', { name: 'Sign in' }).click();
+  await page.getByRole('link', { name: 'System' }).click();
   await page.locator('.health.ok, .health.wait').waitFor();
   assert.equal(await page.evaluate(() => document.cookie), '', 'the session cookie is HttpOnly');
   await page.getByText('orders/s').waitFor();
@@ -41,21 +42,37 @@ test('the audit log loads older entries and shows markup as text', async (t) => 
 });
 
 test('a token without a scope gets an explanation instead of the controls', async (t) => {
-  for (const [path, scope] of [['orders', 'orders'], ['fraud', 'orders'], ['catalogue', 'catalogue'], ['faults', 'cluster']]) {
+  for (const [path, scope] of [['orders', 'orders'], ['fraud', 'orders'], ['catalogue', 'catalogue'], ['import', 'catalogue'], ['faults', 'cluster']]) {
     const page = await visitMocked(t, `/console/${path}`, 'healthy', { scopes: ['read'], faultState: FAULT_STATE });
     await page.getByText(`needs the scope ${scope}, which the token ada does not have.`).first().waitFor();
-    assert.equal(await page.locator('.decision, .drop, .processes, .fraud .fields, .fraud .plain').count(), 0);
+    assert.equal(await page.locator('.decision, .drop, .in-place, .processes, .fraud .fields, .fraud .plain').count(), 0);
   }
   await (await visitMocked(t, '/console', 'healthy', { scopes: ['orders'] })).getByText('The console needs the scope read').waitFor();
 });
 
-test('the overview reports a leader failure, the new leader and the rejected checkouts', async (t) => {
-  const page = await visitMocked(t, '/console', 'leader failure');
+test('the cluster page reports a leader failure, the new leader and the rejected checkouts', async (t) => {
+  const page = await visitMocked(t, '/console/system', 'leader failure');
   await hasHeading(page, 'Orders are accepted. executor is down');
   await page.getByText('Backup: the newest recoverable point is 12 s old.').waitFor();
   await page.getByText('Leader executor stopped responding. executor-2 is the new leader.').waitFor();
   await page.getByText('24 checkouts rejected, not charged.').waitFor();
   assert.match(await page.title(), /^Orders are accepted/);
+});
+
+test('the first page separates currencies and leads to a problem of the system', async (t) => {
+  const page = await visitMocked(t, '/console', 'leader failure');
+  const figures = async (currency) => (await page.getByRole('group', { name: `Sales in ${currency}` }).innerText()).replace(/\s+/g, ' ').trim();
+  assert.equal(await figures('EUR'), 'Today -€20.00 0 orders, 1 refund This month €166.50 7 orders, 1 refund');
+  assert.equal(await figures('GBP'), 'Today £0.00 0 orders This month £9.00 1 order');
+  await page.locator('.notice', { hasText: 'executor is down' }).getByRole('link').click();
+  await hasHeading(page, 'Orders are accepted. executor is down');
+});
+
+test('the cluster page opens while the shop’s settings are unavailable', async (t) => {
+  const page = await visitMocked(t, '/console/system');
+  await page.route('**/v1/shop', (route) => route.fulfill({ status: 503 }));
+  await page.reload();
+  await page.getByText('orders/s').waitFor();
 });
 
 test('the impact of a fraud detection outage follows the active policy', async (t) => {
@@ -64,7 +81,7 @@ test('the impact of a fraud detection outage follows the active policy', async (
 });
 
 test('the time slider shows the cluster at a past time', async (t) => {
-  const page = await visitMocked(t, '/console', 'leader failure');
+  const page = await visitMocked(t, '/console/system', 'leader failure');
   const leaderName = page.locator('.row.lead b');
   await leaderName.getByText('executor-2').waitFor();
   await page.getByLabel('Time shown').fill('-80');
@@ -82,7 +99,7 @@ test('the book editor changes price and stock, excludes a book from suggestions 
   await page.getByRole('link', { name: 'Catalogue' }).click();
   await page.getByLabel('Find a book').fill('quagga');
   await page.keyboard.press('Enter');
-  await page.getByText('3 copies for sale').waitFor();
+  await page.getByRole('button', { name: 'Change Quagga Husbandry' }).click();
   await page.getByLabel('Price in EUR').fill('much');
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('alert').waitFor();
@@ -120,6 +137,7 @@ test('a price in HUF is the same in the shop and in the console', async (t) => {
     await page.getByRole('link', { name: 'Catalogue' }).click();
     await page.getByLabel('Find a book').fill('mangalica');
     await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'Change Mangalica Husbandry' }).click();
     assert.equal(await page.getByLabel('Price in HUF').inputValue(), '4990.00');
     await page.getByLabel('Price in HUF').fill('5490.50');
     await page.getByRole('button', { name: 'Save' }).click();
@@ -138,7 +156,6 @@ test('an order action shows its effects first and its outcome afterwards', async
   const page = await visitMocked(t, '/console/orders', 'healthy', { onAction });
   const stuck = page.locator('.case', { hasText: 'The provider declined the capture' });
   await stuck.getByText('The authorisation of €76.70 is voided. Nothing is charged.').waitFor();
-  await page.getByLabel('Operator name').fill('ada');
   await stuck.getByLabel('Reason (recorded)').fill('customer request');
   await stuck.getByRole('button', { name: 'Abort the order' }).click();
   await stuck.getByText('Done: Abort the order. The order failed. Nothing is charged.').waitFor();
@@ -149,8 +166,8 @@ test('an order action shows its effects first and its outcome afterwards', async
   await review.getByRole('button', { name: 'Approve and charge €76.70' }).click();
   await review.getByText('Failed: The order has changed since it was read').waitFor();
   assert.deepEqual(sent, [
-    ['abort', '1', `"${STUCK.version}"`, { by: 'ada', reason: 'customer request' }],
-    ['approve', '1', `"${REVIEW.version}"`, { by: 'ada' }],
+    ['abort', '1', `"${STUCK.version}"`, { reason: 'customer request' }],
+    ['approve', '1', `"${REVIEW.version}"`, {}],
   ]);
 });
 
@@ -177,7 +194,7 @@ test('a reviewer sees the contributions of the rules and the model, and can decl
   await review.getByLabel('Label as confirmed fraud').check();
   await review.getByRole('button', { name: 'Decline' }).click();
   await review.getByText('Nothing is charged. Record the label later.').waitFor();
-  assert.deepEqual(sent, [{ by: 'ada', reason: 'the cardholder denies it', label: 'fraud' }]);
+  assert.deepEqual(sent, [{ reason: 'the cardholder denies it', label: 'fraud' }]);
 });
 
 test('the order page shows the stored reasons while fraud detection is unavailable', async (t) => {
@@ -261,7 +278,7 @@ test('an operator can force a breaker open', async (t) => {
   await fraud.getByLabel('Reason (logged)').fill('new rules');
   await fraud.getByRole('button', { name: 'Force open' }).click();
   await fraud.getByText('Done.').waitFor();
-  assert.deepEqual(requests.map(([url, body]) => [new URL(url).pathname, body]), [['/admin/v1/breakers/fraud/checkout/forced_open', { by: 'ada', reason: 'new rules' }]]);
+  assert.deepEqual(requests.map(([url, body]) => [new URL(url).pathname, body]), [['/admin/v1/breakers/fraud/checkout/forced_open', { reason: 'new rules' }]]);
 });
 
 test('order search reports no match and opens a single match', async (t) => {
@@ -271,7 +288,7 @@ test('order search reports no match and opens a single match', async (t) => {
   await page.getByText('No order matches “lind”.').waitFor();
   await page.getByLabel('Find an order').fill('2QM');
   await page.getByRole('button', { name: 'Find' }).click();
-  await page.getByRole('region', { name: 'Order summary' }).getByText('in review').waitFor();
+  await page.getByRole('region', { name: 'Order summary' }).getByText('To review').waitFor();
 });
 
 test('order search continues in older orders and keeps the focus on the results', async (t) => {
@@ -287,8 +304,8 @@ test('order search continues in older orders and keeps the focus on the results'
   await page.locator('[role=status]:focus').getByRole('link', { name: /Ada Lind/ }).waitFor();
 });
 
-test('the overview lists the leader changes of the last hour', async (t) => {
-  const page = await visitMocked(t, '/console', 'leader failure');
+test('the cluster page lists the leader changes of the last hour', async (t) => {
+  const page = await visitMocked(t, '/console/system', 'leader failure');
   await page.getByRole('row', { name: /executor-2 term 41 after executor; no leader for at most 0.7 s/ }).waitFor();
 });
 
@@ -306,6 +323,7 @@ const CSV_FILE = { name: 'spring.csv', mimeType: 'text/csv', buffer: Buffer.from
 test('a CSV file is validated line by line and imported after confirmation', async (t) => {
   const page = await signIn(t);
   await page.getByRole('link', { name: 'Catalogue' }).click();
+  await page.getByRole('link', { name: 'Import and export' }).click();
   const choose = page.getByLabel('Choose a file');
   await choose.setInputFiles({ ...CSV_FILE, name: 'books.xlsx', buffer: Buffer.from('PK\x03\x04 no text at all') });
   await page.getByText(/^books.xlsx: .*ZIP archive/).waitFor();
@@ -322,9 +340,11 @@ test('a CSV file is validated line by line and imported after confirmation', asy
 });
 
 const VIEWS = {
-  ...Object.fromEntries(Object.keys(SCENES).map((scene) => [scene, ['/console', scene, '.charts']])),
+  ...Object.fromEntries(Object.keys(SCENES).map((scene) => [scene, ['/console/system', scene, '.charts']])),
   'orders that need action': ['/console/orders', 'healthy', '.decision'],
-  catalogue: ['/console/catalogue', 'healthy', '.notice, .drop'],
+  overview: ['/console', 'leader failure', 'canvas'],
+  catalogue: ['/console/catalogue', 'healthy', '.in-place'],
+  import: ['/console/import', 'healthy', '.drop'],
   fraud: ['/console/fraud', 'healthy', '.upload'],
   breakers: ['/console/breakers', 'healthy', '.breaker'],
   'fault injection': ['/console/faults', 'leader failure', '.processes', FAULT_STATE],

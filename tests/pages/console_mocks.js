@@ -161,6 +161,11 @@ const auditPage = (older) => (older
   ? { items: [auditEntry(1, 'book.delete', '<img src=x>', 'failed')], next_cursor: null }
   : { items: [auditEntry(3, 'order.abort', TIMELINE_ID, 'ok'), auditEntry(2, 'breaker.set', 'fraud/checkout/forced_open', 'denied')], next_cursor: '2' });
 
+const salesDay = (day, orders, minor, currency = 'EUR') => ({ day, orders, refunds: minor < 0 ? 1 : 0, total: { currency, minor } });
+const SOLD = [{ book_id: 'dune', title: 'Dune', copies: 5, available: 2 }];
+const SALES = { today: '2026-12-19', days: [salesDay(2, 3, 6650), salesDay(2, 1, 900, 'GBP'), salesDay(11, 4, 12_000), salesDay(19, 0, -2000)], bestsellers: SOLD, low_stock: SOLD };
+const STOCKED = { book: { id: 'dune', title: 'Dune', authors: ['Frank Herbert'], price: { currency: 'EUR', minor: 1299 } }, on_hand: 3, committed: 1, available: 2 };
+
 // Mocks a signed-in session. `faultState` returns the fault injection state; null disables fault
 // injection.
 export async function mockSession(page, faultState = null, scopes = ['read', 'orders', 'catalogue', 'cluster']) {
@@ -172,5 +177,7 @@ export async function mockSession(page, faultState = null, scopes = ['read', 'or
   await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { fallback: 'review' } } } } } }));
   await page.route('**/admin/v1/tasks', (route) => route.fulfill({ json: { to_pack: 4, in_review: 2, needs_attention: 1, shortfalls: [], items: [], next_cursor: null } }));
   await page.route('**/admin/v1/messages?*', (route) => route.fulfill({ json: { items: [], next_cursor: null, smtp_configured: true } }));
+  await page.route('**/admin/v1/sales/summary', (route) => route.fulfill({ json: SALES }));
+  await page.route('**/admin/v1/books?*', (route) => route.fulfill({ json: { items: [STOCKED], next_cursor: null } }));
   await page.route('**/admin/v1/leaders', (route) => route.fulfill({ json: { items: leaders() } }));
 }

@@ -8,6 +8,7 @@ const TIMEOUT_MS = 40_000;  // A fault lasts 20 seconds.
 
 async function openFaultsPage(t) {
   const page = await signIn(t);
+  await page.getByRole('link', { name: 'System' }).click();
   await page.getByRole('link', { name: 'Faults' }).click();
   await page.getByText('All invariants hold').waitFor();
   return page;

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { adminApi, checkLayout, eventually, placeOrder, signIn } from './operator.js';
+import { mockTimeZone } from './shopper.js';
 
 const button = (scope, name) => scope.getByRole('button', { name, exact: true });
 const field = (scope, name) => scope.getByRole('textbox', { name, exact: true });
@@ -43,7 +44,7 @@ async function reviewAmount(page, amount) {
 async function openTask(page, { id }, task, text) {
   await eventually(page, async () => (await adminApi(page, 'GET', 'tasks')).items.some((order) => order.id === id && order.task === task));
   await page.goto('/console');
-  await page.getByRole('link', { name: `${text}: order …${id.slice(-6)}` }).click();
+  await page.getByRole('link', { name: `${text}: order ${id.slice(-8)}` }).click();
 }
 
 test('paid orders are listed express first, printed, and shipped in full or in part', async (t) => {
@@ -53,7 +54,7 @@ test('paid orders are listed express first, printed, and shipped in full or in p
   await placeOrder(page, { [HERBAL]: 1 });
   await page.reload();
   await page.getByRole('link', { name: /orders to pack/ }).click();
-  const [first, second] = [earlier, later].map(({ id }) => page.locator('.parcel', { hasText: id.slice(-6) }));
+  const [first, second] = [earlier, later].map(({ id }) => page.locator('.parcel', { hasText: id.slice(-8) }));
   assert.match(await second.innerText(), new RegExp(`Express.*2 ×\\s+Okapi Atlas \\(used, good\\)\\s+ISBN ${ISBN}.*Ada Reader.*10117 Berlin\\s+Germany`, 's'));
   const isExpress = (await page.locator('.parcel .heading').allInnerTexts()).map((text) => text.includes('Express'));
   assert.equal(isExpress.lastIndexOf(true) + 1, isExpress.indexOf(false));
@@ -203,7 +204,7 @@ test('a refund made at the provider is booked, and a dispute blocks shipping', a
   await page.getByText('Shipments and refunds are blocked').waitFor();
   assert.deepEqual(await page.locator('.fulfilment').getByRole('button').allInnerTexts(), ['Change e-mail address']);
   await page.getByRole('link', { name: 'Packing', exact: true }).click();
-  await page.locator('.parcel', { hasText: order.id.slice(-6) }).getByText('Do not ship').waitFor();
+  await page.locator('.parcel', { hasText: order.id.slice(-8) }).getByText('Do not ship').waitFor();
   await page.getByRole('link', { name: 'Overview' }).click();
   await page.getByRole('link', { name: 'Respond to a dispute' }).first().waitFor();
   await checkLayout(page, 'tasks');
@@ -259,11 +260,11 @@ test('the order list keeps its filters in the URL, and the export has presets fo
   const page = await signInWithBooks(t);
   const { id } = await placeOrder(page, { [HERBAL]: 1 });
   await page.getByRole('link', { name: /^Orders/ }).click();
-  const row = page.getByRole('row', { name: id.slice(-6) });
-  await row.getByText('Not shipped').waitFor();
-  await page.getByLabel('Shipping').selectOption('shipped');
+  const row = page.getByRole('row', { name: id.slice(-8) });
+  await row.getByText('To pack').waitFor();
+  await page.getByLabel('Status').selectOption('Shipped');
   await row.waitFor({ state: 'detached' });
-  await page.getByLabel('Shipping').selectOption('unshipped');
+  await page.getByLabel('Status').selectOption('To pack');
   await page.getByLabel('Ordered until').fill('2020-01-31');
   await page.reload();
   await page.getByText('No order matches these filters.').waitFor();
@@ -280,7 +281,11 @@ test('the order list keeps its filters in the URL, and the export has presets fo
   await page.getByText('This month').click();
   assert.ok((await exported()).includes(id));
 
-  await page.clock.setFixedTime('2028-03-31T12:00:00Z');
+  await mockTimeZone(page, 'America/New_York');
+  await page.reload();
+  await page.getByText('Export sales, tax and refunds').click();
+  await page.getByText('This month').click();
+  await page.clock.setFixedTime('2028-04-01T02:00:00Z');
   await page.getByText('Last month').click();
   assert.deepEqual([await page.getByLabel('First day').inputValue(), await page.getByLabel('Last day').inputValue()], ['2028-02-01', '2028-02-29']);
 });
@@ -288,7 +293,7 @@ test('the order list keeps its filters in the URL, and the export has presets fo
 test('a read-only token sees orders but no actions', async (t) => {
   const { page } = await openNewOrder(t);
   await page.route('**/admin/v1/session', (route) => route.fulfill({ json: { name: 'ada', scopes: ['read'] } }));
-  for (const [path, text] of [[page.url(), 'Not shipped.'], ['/console/packing', 'Print pick list']]) {
+  for (const [path, text] of [[page.url(), 'Packing slip'], ['/console/packing', 'Print pick list']]) {
     await page.goto(path);
     await page.getByText(text).waitFor();
     await page.getByText('needs the scope orders').first().waitFor();

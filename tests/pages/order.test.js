@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ID, MINE, ORDER, mockOrder } from './order_mock.js';
-import { hasHeading, storedState, totalsText, visit } from './shopper.js';
+import { hasHeading, mockTimeZone, storedState, totalsText, visit } from './shopper.js';
 
 // Opens the page of a mocked order. `update` changes the order and increments its version.
 async function openOrder(t, first, kept = MINE, options = {}) {
@@ -34,6 +34,14 @@ test('times are formatted for the browser locale', async (t) => {
     const { page } = await openOrder(t, { status: 'completed' }, MINE, { locale, timezoneId: 'UTC' });
     await page.locator('.steps time', { hasText: time }).first().waitFor();
   }
+});
+
+test('the page shows the short order number, and times in the shop’s time zone', async (t) => {
+  const { page } = await openOrder(t, { status: 'completed' }, MINE, { locale: 'en-US', timezoneId: 'Asia/Tokyo' });
+  await mockTimeZone(page, 'America/New_York');
+  await page.reload();
+  await page.locator('.steps time', { hasText: '12:42 PM EST' }).first().waitFor();
+  await page.getByText('5R7V9XBD', { exact: true }).waitFor();
 });
 
 test('the page is updated while long polls are rate-limited', async (t) => {

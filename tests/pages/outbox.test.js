@@ -15,7 +15,7 @@ test('a kept e-mail is shown as text, and its link opens the shop in another tab
   await eventually(page, async () => (await messagesOf(page, `order_id=${id}&status=kept`)).length > 0);
   await page.getByRole('link', { name: 'Messages' }).click();
   await page.getByText('Customers receive no e-mail.').waitFor();
-  const message = page.locator('.message', { hasText: id.slice(-6) }).filter({ hasText: 'Order confirmation' });
+  const message = page.locator('.message', { hasText: id.slice(-8) }).filter({ hasText: 'Order confirmation' });
   await message.getByText('Kept, not sent').click();
   await message.locator('pre').getByText('Ada <i>Reader</i>').waitFor();
   await checkLayout(page, 'messages');
@@ -47,7 +47,7 @@ test('an endpoint shows its secret once, and its failed delivery is a task until
   await hasDelivery('failed');
   await page.getByRole('link', { name: 'Overview' }).click();
   await page.getByRole('link', { name: 'failed message' }).click();
-  const message = page.locator('.message', { hasText: id.slice(-6) });
+  const message = page.locator('.message', { hasText: id.slice(-8) });
   await message.getByText('order.completed').click();
   await message.getByText(/failed: .*410/).waitFor();
   assert.equal(await page.getByText(/^whsec_/).count(), 0);

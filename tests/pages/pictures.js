@@ -35,6 +35,7 @@ test('order timeline', async (t) => {
 
 test('leader failure under load', LONG, async (t) => {
   const page = await signIn(t, { viewport: { width: 1440, height: 960 } });
+  await page.getByRole('link', { name: 'System' }).click();
   await page.locator('.row.lead').waitFor();
   await postFaultAction(page, { action: 'orders', per_second: 5 });
   const waitForOrders = async (more) => {

@@ -120,7 +120,7 @@ test('the order page and the console keep updating when they are translated', as
 
   const operator = await signIn(t);
   await operator.evaluate(translate, 'wraps each text');
-  await operator.getByRole('navigation').getByRole('link', { name: 'Audit log' }).click();
+  for (const name of ['System', 'Audit log']) await operator.getByRole('navigation').getByRole('link', { name }).click();
   await hasHeading(operator, 'Audit log');
 });
 

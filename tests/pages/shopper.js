@@ -38,6 +38,12 @@ export async function visit(test, path = '/', { kept, before: prepare, using = b
   return page;
 }
 
+// Replaces the time zone in the shop's settings.
+export async function mockTimeZone(page, time_zone) {
+  const shop = await (await page.request.get('/v1/shop')).json();
+  await page.route('**/v1/shop', (route) => route.fulfill({ json: { ...shop, time_zone } }));
+}
+
 export async function addToCart(page, ...titles) {
   for (const title of titles) {
     await page.goto(`/?${new URLSearchParams({ q: title })}`);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { EVENTS, mockOrders, mockSession, mockTimeline, STUCK } from './console_mocks.js';
 import { signIn, TOKEN } from './operator.js';
-import { accessible, visit } from './shopper.js';
+import { accessible, mockTimeZone, visit } from './shopper.js';
 
 const admin = (page, method, path, data) => page.request.fetch(`/admin/v1/vouchers${path}`, { method, data, headers: { Authorization: `Bearer ${TOKEN()}` } });
 const stored = async (page, code) => (await (await admin(page, 'GET', `?q=${code}`)).json()).items[0];
@@ -19,8 +19,8 @@ async function openVouchers(t, options) {
   return page;
 }
 
-test('a voucher is created with every field, in major units and the local time zone', async (t) => {
-  const page = await openVouchers(t, { timezoneId: 'Europe/Berlin' });
+test('a voucher is created with every field, in major units and the shop’s time zone', async (t) => {
+  const page = await openVouchers(t, { timezoneId: 'Asia/Tokyo', before: (blank) => mockTimeZone(blank, 'Europe/Berlin') });
   const code = newCode();
   await button(page, 'New voucher').click();
   await page.getByText('Amount', { exact: true }).click();
@@ -103,6 +103,6 @@ test('an order that awaits its payment is listed, and shows its deadline, price 
   assert.deepEqual((await summary.getByRole('table').innerText()).split('\n'), [
     'Books\t€30.00', 'Voucher SPRING\t−€1.00', 'Delivery, standard\t€3.95', 'Total\t€32.95', 'Included tax, DE 7% of €30.79\t€2.16']);
   await page.getByRole('heading', { name: /^Attempt 2: awaiting payment/ }).waitFor();
-  assert.match(await summary.innerText(), /awaiting payment.*rejected on 19 Dec, 03:21.*Payment provider: Stripe, pi_123/s);
+  assert.match(await summary.innerText(), /Awaiting payment.*rejected on 19 Dec, 03:21.*Payment provider: Stripe, pi_123/s);
   assert.deepEqual(await accessible(page), []);
 });

@@ -9,6 +9,9 @@ export class ApiError extends Error {
   constructor(readonly status: number, readonly code: string, detail: string, readonly errors: Schema<'FieldError'>[] = []) { super(detail); }
 }
 
+// Input that the console rejects without sending it.
+export class InputError extends Error {}
+
 const TIMEOUT_MS = 15_000;
 
 // Sends a request and returns the successful response. Throws ApiError on an error response, and
@@ -32,7 +35,7 @@ export const fetchJson = async <T>(path: string, request?: RequestInit, timeoutM
 
 // Returns the text to show for a failed request. Without a response, the request may or may not
 // have taken effect.
-export const errorMessage = (error: unknown) => (error instanceof ApiError ? error.message : 'No response. Check the current state before you retry.');
+export const errorMessage = (error: unknown) => (error instanceof ApiError || error instanceof InputError ? error.message : 'No response. Check the current state before you retry.');
 
 // ---- Session ----
 

@@ -45,7 +45,7 @@ function Contributors({ people, error, onChange }: { people: Contributor[]; erro
 
 const Group = ({ name, children }: { name: string; children: ReactNode }) => <fieldset><legend>{name}</legend><div className="book-fields">{children}</div></fieldset>;
 
-function send(book: BookRecord, original: BookRecord) {
+export function saveBook(book: BookRecord, original: BookRecord) {
   const request = { body: JSON.stringify(book), headers: { 'Content-Type': 'application/json' } };
   if (original.revision === undefined) return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);
   return fetchJson<BookRecord>(`${BOOKS}/${original.id}`, { ...request, method: 'PUT', headers: { ...request.headers, 'If-Match': `"${original.revision}"` } }, SAVE_TIMEOUT_MS);
@@ -80,7 +80,7 @@ function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) 
     if (Object.keys(errors).length > 0) return reject(errors);
     setSaving(true);
     try {
-      onSaved(await send(book, original));
+      onSaved(await saveBook(book, original));
     } catch (error) {
       if (error instanceof ApiError && error.errors.length > 0) reject(fieldErrorsOf(error.errors));
       else setFailure({ errors: {}, message: errorMessage(error), outdated: error instanceof ApiError && error.status === 412 });

@@ -1,14 +1,15 @@
 // Circuit breakers page: the state and history of each breaker, its effect on orders, and manual
 // overrides.
-import { useEffect, useState, type FormEvent } from 'react';
+import { useState, type FormEvent } from 'react';
 import type { Schema } from '../shared/schema';
-import { fetchWithStatus, fetchJson, errorMessage } from './api';
+import { fetchWithStatus, errorMessage } from './api';
 import { useFeed } from './feed';
 import { count, duration, plural, time } from './format';
 import { StatusIcon } from './components';
 import { Axis, HatchPattern, Lane, type TimeRange } from './time_chart';
 import { nameOf, type Cluster, type Interval } from './state';
-import { NeedsScope, useToken } from './session';
+import { NeedsScope } from './session';
+import { useResource } from './requests';
 
 type Change = Breaker['changes'][number];
 export type Breaker = Schema<'Breaker'>;
@@ -88,7 +89,6 @@ const NOT_ACTIVE = 'not yet active: the executor leader had not confirmed it, or
 
 function OverrideForm({ breaker: { target, traffic_class, name, address, state, by_operator }, refresh }: { breaker: Breaker; refresh: () => void }) {
   const [status, setStatus] = useState('');
-  const by = useToken().name;
   const forced = state === 'forced_open' || state === 'observing';
   const choices = Object.entries(MODES).filter(([mode]) => mode !== state && (forced || mode !== 'automatic'));
   const id = `why-${target}-${traffic_class}-${address}`;
@@ -98,7 +98,7 @@ function OverrideForm({ breaker: { target, traffic_class, name, address, state, 
     const reason = new FormData(event.currentTarget).get('reason')?.toString().trim();
     try {
       const response = await fetchWithStatus(`/admin/v1/breakers/${target}/${traffic_class}/${mode}`, {
-        method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ by, reason }),
+        method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ reason }),
       });
       setStatus(response.status === 202 ? `Saved. At ${time(new Date().toISOString())} it was ${NOT_ACTIVE}` : 'Done.');
     } catch (error) {
@@ -139,21 +139,9 @@ function Row({ breaker, impact, name, range, refresh }: { breaker: Breaker; impa
 
 export function Breakers() {
   const { state: { cluster }, now } = useFeed();
-  const [breakers, setBreakers] = useState<Breaker[] | null>(null);
-  const [policy, setPolicy] = useState<Policy>();
-  const [error, setError] = useState('');
-  const [refreshCount, setRefreshCount] = useState(0);
-  const refresh = () => setRefreshCount((times) => times + 1);
-  useEffect(() => {
-    let timer = 0, stopped = false;
-    const poll = () => fetchJson<Schema<'BreakerList'>>('/admin/v1/breakers')
-      .then(({ items }) => { setBreakers([...items].sort((a, b) => Number(a.state === 'closed') - Number(b.state === 'closed'))); setError(''); }, (failure) => setError(errorMessage(failure)))
-      .then(() => fetchJson<Schema<'ActivePolicy'>>('/admin/v1/policy'))
-      .then((response) => setPolicy(response.policy), () => setPolicy(undefined))
-      .then(() => { if (!stopped) timer = window.setTimeout(poll, POLL_MS); });
-    poll();
-    return () => { stopped = true; clearTimeout(timer); };
-  }, [refreshCount]);
+  const { data, error, reload: refresh } = useResource<Schema<'BreakerList'>>('/admin/v1/breakers', { refreshMs: POLL_MS });
+  const breakers = data && [...data.items].sort((a, b) => Number(a.state === 'closed') - Number(b.state === 'closed'));
+  const policy = useResource<Schema<'ActivePolicy'>>('/admin/v1/policy', { refreshMs: POLL_MS }).data?.policy;
   const range: TimeRange = { from: now - HOUR_MS, to: now };
   return (
     <main id="main" tabIndex={-1} aria-busy={!breakers && !error}>

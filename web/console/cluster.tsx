@@ -1,9 +1,8 @@
-// Overview page: health summary, to-do list, charts of the last five minutes, recent events and leader history.
+// Cluster page: health summary, charts of the last five minutes, recent events and leader history.
 import { useRef, useState, type PointerEvent } from 'react';
 import { Link } from '../shared/router';
 import { useFeed, type Feed } from './feed';
 import { duration, plural, time } from './format';
-import { Tasks } from './fulfilment/tasks';
 import { summarizeHealth } from './health_summary';
 import { Leaders } from './leaders';
 import { describeUpdate } from './updates';
@@ -98,12 +97,11 @@ export const RecentEvents = ({ state }: { state: State }) => (
   </section>
 );
 
-export function Overview() {
+export function ClusterPage() {
   const feed = useFeed();
   return <>
     <HealthBanner {...feed} />
     <main id="main" tabIndex={-1}>
-      <Tasks />
       {feed.state.seconds.length > 0 && <Charts {...feed} />}
       <div className="columns">
         <RecentEvents state={feed.state} />

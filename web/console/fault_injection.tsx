@@ -1,6 +1,7 @@
 // Fault injection page: injects process faults, generates demo load and shows the audit. Available
 // only on a platform started with `up --fault-injection`.
-import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
 import type { Schema } from '../shared/schema';
 import { ApiError, fetchJson } from './api';
 import { FAULTS, expected, type Fault } from './faults';
@@ -12,6 +13,7 @@ import { Axis, HatchPattern, type TimeRange } from './time_chart';
 import { Rows } from './rows';
 import type { Cluster } from './state';
 import { NeedsScope } from './session';
+import { postJson, replaceData } from './requests';
 
 type Audit = NonNullable<FaultState['audit']>;
 export type FaultState = Schema<'FaultInjection'>;
@@ -21,8 +23,6 @@ const PATH = '/admin/v1/faults';
 const SPAN_MS = 60_000;
 const POLL_MS = 1000;
 const RATES = { 0: 'Off', 1: '1 per second', 5: '5 per second', 20: '20 per second' };
-
-export const fetchFaultState = () => fetchJson<FaultState>(PATH);
 
 const Stat = ({ name, bad, children }: { name: string; bad?: boolean; children: ReactNode }) => (
   <div className={bad ? 'bad' : ''}><dt>{name}</dt><dd>{children}</dd></div>
@@ -94,28 +94,17 @@ function LiveStatus() {
 
 // Polls the fault injection state every second. The response to an action updates it immediately.
 function useFaultState() {
-  const [faultState, setFaultState] = useState<FaultState | null>(null);
-  const [disabled, setDisabled] = useState('');  // Non-empty if fault injection is disabled.
-  const [error, setError] = useState('');
-  const latestRequest = useRef(0);  // Sequence number; a stale response must not overwrite a newer one.
-  const track = (request: Promise<FaultState>) => {
-    const sequence = ++latestRequest.current;
-    return request.then((latest) => {
-      if (sequence === latestRequest.current) setFaultState(latest);
-      setError('');
-    }, (problem) => {
-      if (problem instanceof ApiError && problem.code === 'not_for_breaking') setDisabled(problem.message);
-      else setError(problem instanceof ApiError ? problem.message : 'The orchestrator that serves this page is not responding. Retrying every second.');
-    });
-  };
-  useEffect(() => {
-    let timer = 0, stopped = false;
-    const poll = () => track(fetchFaultState()).then(() => { if (!stopped) timer = window.setTimeout(poll, POLL_MS); });
-    poll();
-    return () => { stopped = true; clearTimeout(timer); };
-  }, []);
-  const act = (action: Action) => track(fetchJson<FaultState>(PATH, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(action) }));
-  return { faultState, disabled, error, act };
+  const queryKey = ['fault state'];
+  const isDisabled = (problem: unknown) => problem instanceof ApiError && problem.code === 'not_for_breaking';
+  const state = useQuery({ queryKey, queryFn: () => fetchJson<FaultState>(PATH), refetchInterval: (query) => !isDisabled(query.state.error) && POLL_MS });
+  const action = useMutation({
+    mutationFn: (body: Action) => postJson<FaultState>(PATH, body),
+    onSuccess: (latest) => replaceData(queryKey, latest),
+  });
+  // An action that stops this orchestrator gets no response, so only its error response is shown.
+  const problem = state.error ?? (action.error instanceof ApiError ? action.error : null);
+  const error = problem && (problem instanceof ApiError ? problem.message : 'The orchestrator that serves this page is not responding. Retrying every second.');
+  return { faultState: state.data, disabled: isDisabled(state.error), error, act: action.mutate };
 }
 
 export function FaultInjectionPage() {

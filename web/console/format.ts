@@ -1,15 +1,28 @@
-// Formats counts, times and durations for the console.
+// Formats counts, times and durations for the console. Times are in the shop's time zone.
+import { TZDate } from '@date-fns/tz';
+import { TIME_ZONE } from '../shared/time_zone';
+
 const counts = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
-const clock = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
-const dayAndTime = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' });
-const dayAndYear = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
+
+function timeFormat(options: Intl.DateTimeFormatOptions) {
+  const byZone: Record<string, Intl.DateTimeFormat> = {};
+  return (at: number | string) => (byZone[TIME_ZONE] ??= new Intl.DateTimeFormat('en-GB', { ...options, timeZone: TIME_ZONE })).format(new Date(at));
+}
 
 export const count = (n: number) => counts.format(n);
 export const plural = (n: number, one: string, many = `${one}s`) => `${count(n)} ${n === 1 ? one : many}`;
-export const time = (at: number | string) => clock.format(new Date(at));
-export const date = (at: number | string) => dayAndTime.format(new Date(at));
-export const day = (at: number | string) => dayAndYear.format(new Date(at));
-export const shortId = (orderId: string) => `…${orderId.slice(-6)}`;
+export const time = timeFormat({ hour: '2-digit', minute: '2-digit', second: '2-digit' });
+export const date = timeFormat({ day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' });
+export const day = timeFormat({ dateStyle: 'medium' });
+// Returns YYYY-MM-DD, the value of a date field.
+export const isoDay = (atMs: number) => new TZDate(atMs, TIME_ZONE).toISOString().slice(0, 10);
+
+// Returns the start of the day that is `daysLater` after `text` (YYYY-MM-DD).
+export function startOfDay(text: string, daysLater = 0) {
+  const [year, month, dayOfMonth] = text.split('-').map(Number);
+  return new Date(new TZDate(year, month - 1, dayOfMonth + daysLater, TIME_ZONE).getTime());
+}
+
 export const joinNames = (names: string[]) => names.join(' and ');
 
 // Formats a duration with a single unit: 7.6 ms, 480 ms, 0.6 s, 48 s, 14 min, 3 h, 2 days.

@@ -2,6 +2,7 @@
 import { useState, type ReactNode } from 'react';
 import { Link } from '../shared/router';
 import type { Schema } from '../shared/schema';
+import { orderNumber } from '../shared/order_number';
 import { ApiError, fetchJson } from './api';
 import { DamageMark } from './components';
 import { count, day, plural } from './format';
@@ -32,7 +33,7 @@ const Table = ({ name, headers, children }: { name: string; headers: string[]; c
   </div>
 ));
 
-const OrderLink = ({ id }: { id: string }) => <Link href={`/console/orders/${id}`}><code>…{id.slice(-6)}</code></Link>;
+const OrderLink = ({ id }: { id: string }) => <Link href={`/console/orders/${id}`}><code>{orderNumber(id)}</code></Link>;
 
 function Scorer() {
   const { data, error, reload } = useResource<Schema<'FraudModelList'>>('/admin/v1/fraud/models');
@@ -71,14 +72,13 @@ function Scorer() {
 function LabelImport({ reload }: { reload: () => void }) {
   const [checked, setChecked] = useState<File | null>(null);
   const { run, status } = useChange(reload);
-  const by = useToken().name;
   const send = (file: File, dryRun: boolean) => run(async () => {
     setChecked(null);
     if (file.size > FILE_BYTES_MAX) throw new ApiError(413, 'body_too_large', `${file.name} is larger than 4 MiB. Split it.`);
     // Reports an expired session first: the server accepts a large body only when signed in.
     await fetchJson('/admin/v1/session');
     const { added, replaced, unchanged, without_assessment } = await fetchJson<ImportReport>(
-      `/admin/v1/fraud/labels/import?${new URLSearchParams({ dry_run: `${dryRun}`, by })}`, { method: 'POST', body: file, headers: { 'Content-Type': 'text/csv' } });
+      `/admin/v1/fraud/labels/import?dry_run=${dryRun}`, { method: 'POST', body: file, headers: { 'Content-Type': 'text/csv' } });
     if (dryRun) setChecked(file);
     const skipped = without_assessment > 0 ? ` Training will skip ${plural(without_assessment, 'order')} without stored features.` : '';
     return `${dryRun ? `Nothing has changed yet. ${file.name} has` : 'Imported'} ${count(added)} new, ${count(replaced)} changed and ${count(unchanged)} unchanged labels.${skipped}`;

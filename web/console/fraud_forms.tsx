@@ -2,7 +2,7 @@
 import { useId, type InputHTMLAttributes } from 'react';
 import { onFields, postJson } from './requests';
 import { describeEntry, type ListEntry } from './fraud_text';
-import { useToken } from './session';
+import { startOfDay } from './format';
 
 type Run = (change: () => Promise<string>) => void;
 
@@ -21,10 +21,9 @@ function Input({ label, ...attributes }: { label: string } & InputHTMLAttributes
 }
 
 export function LabelForm({ orderId, run }: { orderId: string; run: Run }) {
-  const by = useToken().name;
-  // A date means its start in the operator's time zone, so that today is never in the future.
+  // A date means its start in the shop's time zone, so that today is never in the future.
   const send = ({ label, source, known }: Record<string, string>) => run(() =>
-    postJson(`/admin/v1/orders/${orderId}/label`, { label, source, by, ...known && { known_at: new Date(`${known}T00:00`).toISOString() } })
+    postJson(`/admin/v1/orders/${orderId}/label`, { label, source, ...known && { known_at: startOfDay(known).toISOString() } })
       .then(() => `The order is labelled as ${label}.`));
   return (
     <form className="fields" aria-label="Label" onSubmit={onFields(send)}>
@@ -39,9 +38,8 @@ export function LabelForm({ orderId, run }: { orderId: string; run: Run }) {
 // Takes the subject from the order `orderId`. Without an order, the operator enters a value, which
 // can only be blocked.
 export function ListForm({ orderId, subjects, run }: { orderId?: string; subjects: Record<string, string>; run: Run }) {
-  const by = useToken().name;
   const send = ({ list = 'block', subject, value, days, note }: Record<string, string>) => run(() =>
-    postJson<ListEntry>(`/admin/v1/fraud/lists/${list}/${subject}`, { order_id: orderId, value, days: Number(days), note, by }).then(describeEntry));
+    postJson<ListEntry>(`/admin/v1/fraud/lists/${list}/${subject}`, { order_id: orderId, value, days: Number(days), note }).then(describeEntry));
   return (
     <form className="fields" aria-label="List entry" onSubmit={onFields(send)}>
       {orderId && <Select label="List" name="list" options={{ block: 'block', allow: 'allow' }} />}

@@ -1,7 +1,6 @@
-// Catalogue page. A file is first checked in a dry run and imported only after confirmation.
+// Import and export of the catalogue. A file is first checked in a dry run and imported only after confirmation.
 import { useEffect, useRef, useState, type DragEvent } from 'react';
 import { fetchJson, errorMessage } from './api';
-import { BookEditor } from './book';
 import { TRANSFER_MS, useDownload } from './download';
 import { DryRunReport, ImportResult, type Mapping, type Report } from './import_report';
 import { NeedsScope } from './session';
@@ -12,10 +11,10 @@ const BYTES_MAX = 4 << 20;  // Must match the server's kImportBytesMax.
 // modification time is the time of the stock count, so that the server subtracts later shipments.
 interface Upload { name: string; bytes: ArrayBuffer; countedAtMs: number }
 
-async function send({ bytes, countedAtMs }: Upload, settings: string, dryRun: boolean): Promise<Report> {
+async function send({ name, bytes, countedAtMs }: Upload, settings: string, dryRun: boolean): Promise<Report> {
   // Reports an expired session first: the server accepts a large body only when signed in.
   await fetchJson('/admin/v1/session');
-  const query = [`dry_run=${dryRun}`, `counted_at_ms=${countedAtMs}`, settings].filter(Boolean).join('&');
+  const query = [`dry_run=${dryRun}`, `counted_at_ms=${countedAtMs}`, `file_name=${encodeURIComponent(name)}`, settings].filter(Boolean).join('&');
   return fetchJson<Report>(`/admin/v1/catalogue/import?${query}`, { method: 'POST', body: bytes, headers: { 'Content-Type': 'application/octet-stream' } }, TRANSFER_MS);
 }
 
@@ -97,9 +96,9 @@ function Export() {
   </>;
 }
 
-export const Catalogue = () => (
-  <main id="main" tabIndex={-1}>
-    <h1>Catalogue and stock</h1>
-    <NeedsScope scope="catalogue" task="Changing books and stock"><BookEditor /><FileImport /><Export /></NeedsScope>
+export const ImportExport = () => (
+  <main id="main" className="import-export" tabIndex={-1}>
+    <h1>Import and export</h1>
+    <NeedsScope scope="catalogue" task="Changing books and stock"><FileImport /><Export /></NeedsScope>
   </main>
 );

@@ -50,12 +50,15 @@ function Columns({ report: { columns, fields, read_error, warnings }, mapping, m
   );
 }
 
+const Preview = ({ report }: { report: Report }) => <>
+  {report.preview.length > 0 && <h2>The first books would be stored like this.</h2>}
+  <Table name="Preview" headers={['Id', 'Title', 'Authors', 'ISBN', 'Condition', 'Price', 'Stock']} rows={report.preview.map((book) => [book.id, book.title, book.authors.join('; '), book.isbn13 ?? '', book.condition.replace('_', ' '), money(book.price), book.stock ?? ''])} />
+</>;
+
 function Effects({ report }: { report: Report }) {
   const { inserted, changed, unchanged, withdrawn, refused, skipped, repaired, recounted, counted_since, count_unchanged, changes } = report;
   return <>
     <Table name="Errors" headers={['Line', 'Book', 'Field', 'Error']} rows={lineRows(report.problems)} total={refused} />
-    {report.preview.length > 0 && <h2>The first books would be stored like this.</h2>}
-    <Table name="Preview" headers={['Id', 'Title', 'Authors', 'ISBN', 'Condition', 'Price', 'Stock']} rows={report.preview.map((book) => [book.id, book.title, book.authors.join('; '), book.isbn13 ?? '', book.condition.replace('_', ' '), money(book.price), book.stock ?? ''])} />
     <h2>{refused > 0 ? 'The valid lines add' : 'They add'} {plural(inserted, 'book')} and change {count(changed)}; {count(unchanged)} unchanged.</h2>
     {withdrawn > 0 && <p>{plural(withdrawn, 'book')} marked as deleted or not for sale would be removed.</p>}
     <Table name="Changes" headers={['Book', 'Change']} rows={changes.map(splitSubject)} total={changes.length < LISTED_MAX ? 0 : changed + withdrawn} />
@@ -87,6 +90,7 @@ export function DryRunReport({ name, report, mapping, outdated, map, act }: DryR
     <p>Format: {report.format}.</p>
     {read_error && <div className="notice bad"><p>{read_error}</p>{report.columns.length > 0 && valid + refused === 0 && <p>Choose below what each column contains.</p>}</div>}
     {report.warnings.map((warning) => <div key={warning} className="notice bad"><p><b>Warning:</b> {warning}</p></div>)}
+    {!read_error && <Preview report={report} />}
     {report.columns.length > 0 && <Columns report={report} mapping={mapping} map={map} />}
     {!read_error && <Effects report={report} />}
     <p className="actions">

@@ -1,24 +1,18 @@
 // Table of the last hour's leader changes, as observed by the orchestrator that serves this page.
-import { useEffect, useState } from 'react';
 import type { Schema } from '../shared/schema';
-import { fetchJson } from './api';
+import { useResource } from './requests';
 import { count, duration, time } from './format';
 import { RichText } from './components';
 import { nameOf } from './state';
-
-type Leader = Schema<'LeaderChange'>;
 
 const SHOWN = 12;
 const name = (id: number) => nameOf({ id, address: '' });
 
 // `leader` is the current leader. The list is reloaded when it changes.
 export function Leaders({ leader }: { leader?: string }) {
-  const [changes, setChanges] = useState<Leader[] | null>(null);
-  useEffect(() => {
-    // On error, keep the previous list.
-    fetchJson<Schema<'LeaderChangeList'>>('/admin/v1/leaders').then(({ items }) => setChanges(items.reverse()), () => {});
-  }, [leader]);
-  if (!changes) return null;
+  const { data } = useResource<Schema<'LeaderChangeList'>>('/admin/v1/leaders', { version: leader });
+  if (!data) return null;
+  const changes = [...data.items].reverse();
   return (
     <section aria-labelledby="leaders-title">
       <h2 id="leaders-title">Leaders in the last hour</h2>

@@ -1,12 +1,15 @@
 // Entry point of the admin console: session check, navigation and routing.
-import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { QueryClientProvider, useQuery } from '@tanstack/react-query';
+import { useEffect, useRef, useState, type ComponentType } from 'react';
 import { createRoot } from 'react-dom/client';
 import { RouteProvider, Link, useRouter } from '../shared/router';
-import { ApiError, onSignedOut, renewSession, signOut, type Token } from './api';
+import { ApiError, fetchJson, onSignedOut, renewSession, signOut, type Token } from './api';
 import { AuditLog } from './audit_log';
-import { FaultInjectionPage, fetchFaultState } from './fault_injection';
+import { FaultInjectionPage } from './fault_injection';
 import { Breakers } from './breakers';
-import { Catalogue } from './import_export';
+import { Catalogue } from './catalogue';
+import { ClusterPage } from './cluster';
+import { ImportExport } from './import_export';
 import { useFeed } from './feed';
 import { Fraud } from './fraud';
 import { Packing } from './fulfilment/packing';
@@ -14,34 +17,64 @@ import { summarizeHealth } from './health_summary';
 import { Messages } from './messages/messages';
 import { OrderPage } from './order';
 import { Orders } from './orders';
-import { Overview } from './cluster';
+import { Overview } from './overview';
+import { queryClient, useResource } from './requests';
 import { StatusIcon } from './components';
 import { NeedsScope, TokenProvider, useSessionRenewal, useToken } from './session';
 import { SignIn } from './sign_in';
 import { Vouchers } from './vouchers';
 import { tolerateTranslation } from '../shared/translation';
 import { SHOP_NAME } from '../shared/site';
+import type { Schema } from '../shared/schema';
+import { setTimeZone } from '../shared/time_zone';
 
-const PAGES = [
-  ['/console', 'Overview'], ['/console/packing', 'Packing'], ['/console/orders', 'Orders'], ['/console/messages', 'Messages'], ['/console/catalogue', 'Catalogue'],
-  ['/console/vouchers', 'Vouchers'], ['/console/fraud', 'Fraud'], ['/console/breakers', 'Breakers'], ['/console/audit-log', 'Audit log'],
+interface Page { href: string; section: string; name?: string; View: ComponentType }
+
+// A section's link leads to its first page. The pages with a `name` form its second row of links.
+const PAGES: Page[] = [
+  { href: '/console', section: 'Overview', View: Overview },
+  { href: '/console/packing', section: 'Packing', View: Packing },
+  { href: '/console/orders', section: 'Orders', View: Orders },
+  { href: '/console/catalogue', section: 'Catalogue', name: 'Books', View: Catalogue },
+  { href: '/console/import', section: 'Catalogue', name: 'Import and export', View: ImportExport },
+  { href: '/console/vouchers', section: 'Vouchers', View: Vouchers },
+  { href: '/console/messages', section: 'Messages', View: Messages },
+  { href: '/console/fraud', section: 'Fraud', View: Fraud },
+  { href: '/console/system', section: 'System', name: 'Cluster', View: ClusterPage },
+  { href: '/console/breakers', section: 'System', name: 'Breakers', View: Breakers },
+  { href: '/console/audit-log', section: 'System', name: 'Audit log', View: AuditLog },
+  { href: '/console/faults', section: 'System', name: 'Faults', View: FaultInjectionPage },
 ];
-const FAULTS_PAGE = ['/console/faults', 'Faults'];  // Listed only if fault injection is enabled.
+const SECTIONS = PAGES.filter(({ section }, i) => section !== PAGES[i - 1]?.section);
+const WALL_DISPLAYS = ['/console', '/console/system'];
 const TITLE = `${SHOP_NAME} console`;
+const SETTINGS_REFRESH_MS = 60_000;
 
-function pageAt(path: string): ReactNode {
-  const [, , first, id] = path.split('/');
-  if (!first) return <Overview />;
-  if (first === 'packing') return <Packing />;
-  if (first === 'messages') return <Messages />;
-  if (first === 'catalogue') return <Catalogue />;
-  if (first === 'vouchers') return <Vouchers />;
-  if (first === 'fraud') return <Fraud />;
-  if (first === 'breakers') return <Breakers />;
-  if (first === 'audit-log') return <AuditLog />;
-  if (first === 'faults') return <FaultInjectionPage />;
-  if (first !== 'orders') return <main id="main" tabIndex={-1}><h1>Page not found</h1></main>;
-  return id ? <OrderPage key={id} id={decodeURIComponent(id)} /> : <Orders />;
+const pageAt = (path: string) => PAGES.find(({ href }) => href === path.split('/', 3).join('/'));
+
+function Content({ path }: { path: string }) {
+  // Waits for the time zone, but shows the page after a failure too, because it is needed in an outage.
+  const { data: timeZone, isFetched } = useQuery({
+    queryKey: ['time zone'],
+    queryFn: async () => (await fetchJson<Schema<'Shop'>>('/v1/shop')).time_zone,
+    refetchInterval: SETTINGS_REFRESH_MS,
+  });
+  if (!isFetched) return <main id="main" aria-busy />;
+  if (timeZone) setTimeZone(timeZone);
+  const View = pageAt(path)?.View;
+  const id = path.split('/')[3];
+  if (!View) return <main id="main" tabIndex={-1}><h1>Page not found</h1></main>;
+  return View === Orders && id ? <OrderPage key={id} id={decodeURIComponent(id)} /> : <View />;
+}
+
+function SectionLinks({ current }: { current: Page }) {
+  const faultsEnabled = useResource('/admin/v1/faults', { enabled: current.section === 'System' }).data !== undefined;
+  const pages = PAGES.filter(({ section, View }) => section === current.section && (faultsEnabled || View !== FaultInjectionPage));
+  return (
+    <nav className="section-links" aria-label={current.section}><ul>{pages.map(({ href, name }) => (
+      <li key={href}><Link href={href} aria-current={href === current.href ? 'page' : undefined}>{name}</Link></li>
+    ))}</ul></nav>
+  );
 }
 
 const Account = () => (
@@ -57,20 +90,18 @@ function Header({ path }: { path: string }) {
   const { level, headline, issue } = summarizeHealth(state, now);
   const { needs_attention, in_review } = state.seconds.at(-1)?.waiting ?? {};
   const waiting = (needs_attention?.orders ?? 0) + (in_review?.orders ?? 0);
-  const [faultsEnabled, setFaultsEnabled] = useState(false);
-  useEffect(() => { fetchFaultState().then(() => setFaultsEnabled(true), () => {}); }, []);
-  const pages = faultsEnabled ? [...PAGES, FAULTS_PAGE] : PAGES;
-  const activeHref = pages.findLast(([href]) => path === href || (href !== '/console' && path.startsWith(`${href}/`)))?.[0];
+  const current = pageAt(path);
   useEffect(() => { document.title = level === 'ok' ? TITLE : `${headline} – ${TITLE}`; }, [level, headline]);
   return (
     <header id="top">
       <a className="skip" href="#main" onClick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>Skip to content</a>
       <Link className="home" href="/console">{SHOP_NAME}</Link>
-      <nav aria-label="Console"><ul>{pages.map(([href, name]) => (
-        <li key={href}><Link href={href} aria-current={href === activeHref ? 'page' : undefined}>{name}{name === 'Orders' && waiting > 0 && <span className="count"> {waiting}</span>}</Link></li>
+      <nav aria-label="Console"><ul>{SECTIONS.map(({ href, section }) => (
+        <li key={href}><Link href={href} aria-current={section === current?.section || undefined}>{section}{section === 'Orders' && waiting > 0 && <span className="count"> {waiting}</span>}</Link></li>
       ))}</ul></nav>
-      {path !== '/console' && <Link className="health-link" href="/console"><StatusIcon kind={level} />{headline}</Link>}
+      {path !== '/console/system' && <Link className="health-link" href="/console/system"><StatusIcon kind={level} />{headline}</Link>}
       <Account />
+      {current?.name && <SectionLinks current={current} />}
       <span className="visually-hidden" role="status">{headline}. {issue}</span>
     </header>
   );
@@ -90,16 +121,16 @@ function Console() {
     loadToken();
     return () => clearTimeout(retryTimer.current);
   }, []);
-  useSessionRenewal(route.path === '/console' && token?.scopes.join() === 'read');
+  useSessionRenewal(WALL_DISPLAYS.includes(route.path) && token?.scopes.join() === 'read');
   if (token === undefined) return <main id="main" aria-busy />;
   if (!token) return <SignIn done={setToken} />;
   return (
     <TokenProvider value={token}>{token.scopes.includes('read')
-      ? <RouteProvider value={route}><Header path={route.path} />{pageAt(route.path)}</RouteProvider>
+      ? <RouteProvider value={route}><Header path={route.path} /><Content path={route.path} /></RouteProvider>
       : <main id="main" className="sign-in"><h1>Admin console</h1><NeedsScope scope="read" task="The console">{null}</NeedsScope><Account /></main>}
     </TokenProvider>
   );
 }
 
 tolerateTranslation();
-createRoot(document.getElementById('console')!).render(<Console />);
+createRoot(document.getElementById('console')!).render(<QueryClientProvider client={queryClient}><Console /></QueryClientProvider>);

@@ -1,25 +1,24 @@
 // Order detail page: summary, fulfilment, operator actions, and the timeline and log of each attempt.
-import { useEffect, useMemo, useState } from 'react';
+import { useMemo, useState } from 'react';
 import { Link } from '../shared/router';
-import { fetchJson, errorMessage } from './api';
 import { OrderSummary } from './order_summary';
 import { layout, type Layout, type PlacedEvent } from './causality';
 import { attentionDetails, attentionTitle, type Order } from './action_effects';
 import { OrderActions } from './order_actions';
 import { OrderFraudSection } from './order_fraud';
 import { Diagram, relationClass } from './diagram';
-import { count, plural, shortId, time } from './format';
+import { count, plural, time } from './format';
 import { OrderFulfilment } from './fulfilment/order_fulfilment';
 import { OrderMessages } from './messages/message_list';
 import { isRelated, serviceOf, counterpartOf, type LogLine } from './event_context';
-import { usePolling } from './requests';
+import { useResource } from './requests';
 import { RadioGroup } from './components';
 import { withBase } from '../shared/site';
 import type { Schema } from '../shared/schema';
+import { orderNumber } from '../shared/order_number';
 
 type History = Pick<Timeline, 'events' | 'missing'>;
 type Timeline = Schema<'Timeline'>;
-type Abandoned = Schema<'Attempt'>;
 interface Attempt extends History { number: number; placed: Layout; outcome: string; pending: boolean }
 // Null if the orchestrator cannot read the services' logs.
 type Log = LogLine[] | null;
@@ -28,6 +27,9 @@ interface Selection { attempt: Attempt; event: PlacedEvent }
 const OUTCOMES = ['completed', 'failed', 'rejected', 'canceled', 'needs_attention', 'in_review'];
 const LOG_LINES_MAX = 5;
 const IN_PROGRESS = ['submitting', 'accepted', 'executing'];
+const POLL_MS = 1000;
+
+const isInProgress = ({ status, operator }: Order) => IN_PROGRESS.includes(status) || (status === 'needs_attention' && Boolean(operator.payment_resolution));
 
 function attemptOf(number: number, history: History, pending: boolean, fallback: string): Attempt {
   const placed = layout(history.events);
@@ -133,39 +135,25 @@ function Attempts({ attempts, log }: { attempts: Attempt[]; log: Log }) {
 }
 
 export function OrderPage({ id }: { id: string }) {
-  const [timeline, setTimeline] = useState<Timeline | null>(null);
-  const [abandoned, setAbandoned] = useState<Abandoned[]>([]);
-  const [log, setLog] = useState<Log>(null);
-  const [order, setOrder] = useState<Order | null>(null);
-  const [error, setError] = useState('');
-  useEffect(() => {
-    const path = encodeURIComponent(id);
-    // The timeline request below reports the error.
-    fetchJson<Order>(`/admin/v1/orders/${path}`).then(setOrder, () => {});
-    // Optional: the diagram is useful without them.
-    const earlier = fetchJson<Schema<'AttemptList'>>(`/admin/v1/orders/${path}/attempts`).then((response) => response.items, () => []);
-    const logLines = fetchJson<Schema<'OrderLog'>>(`/admin/v1/orders/${path}/log`).then((response) => response.available ? response.items : null, () => null);
-    Promise.all([fetchJson<Timeline>(`/admin/v1/orders/${path}/timeline`), earlier, logLines]).then(([history, others, lines]) => {
-      setAbandoned(others);
-      setLog(lines);
-      setTimeline(history);
-    }, (failure) => setError(errorMessage(failure)));
-  }, []);
-  const inProgress = order !== null && (IN_PROGRESS.includes(order.status) || (order.status === 'needs_attention' && Boolean(order.operator.payment_resolution)));
-  const reload = () => fetchJson<Order>(`/admin/v1/orders/${order!.id}`).then(setOrder, () => {});
-  usePolling(inProgress, order?.version, reload);
+  const path = `/admin/v1/orders/${encodeURIComponent(id)}`;
+  const { data: order, reload, setData: setOrder } = useResource<Order>(path, { refreshMs: (latest) => latest !== undefined && isInProgress(latest) && POLL_MS });
+  const { data: timeline, error } = useResource<Timeline>(`${path}/timeline`);
+  // Optional: the diagram is useful without these two.
+  const earlier = useResource<Schema<'AttemptList'>>(`${path}/attempts`);
+  const abandoned = earlier.data?.items;
+  const logged = useResource<Schema<'OrderLog'>>(`${path}/log`).data;
+  const log = logged?.available ? logged.items : null;
   // The timeline has no event for the end of the wait for a payment.
   const paymentOutcome = order?.operator.pay_until ? order.status.replace('_', ' ') : undefined;
   const attempts = useMemo(() => timeline && [
-    ...abandoned.map((one) => attemptOf(one.attempt, one, false, 'abandoned')),
+    ...(abandoned ?? []).map((one) => attemptOf(one.attempt, one, false, 'abandoned')),
     attemptOf(timeline.checked_attempt, timeline, !timeline.cleaned_up, paymentOutcome ?? 'in progress'),
-  ], [timeline, paymentOutcome]);
+  ], [timeline, abandoned, paymentOutcome]);
   return (
     <main id="main" className="order" tabIndex={-1} aria-busy={!timeline && !error}>
-      <h1>Order {shortId(id)}</h1>
+      <h1>Order {orderNumber(id)}</h1>
       {error && <p role="alert">{error} <Link href="/console/orders">Back to orders</Link></p>}
       {order && <>
-        <p><code className="wrap">{order.id}</code></p>
         {order.status === 'needs_attention' && <div className="notice wait"><p>{attentionTitle(order.reason)}</p><p>{attentionDetails(order)}</p></div>}
         <div className="order-columns">
           <OrderSummary order={order} />
@@ -180,7 +168,7 @@ export function OrderPage({ id }: { id: string }) {
       </>}
       {timeline?.expired
         ? <p>The timeline was deleted at the end of its retention period.</p>
-        : attempts && <Attempts attempts={attempts} log={log} />}
+        : attempts && (abandoned || earlier.error) && <Attempts attempts={attempts} log={log} />}
     </main>
   );
 }

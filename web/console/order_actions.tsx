@@ -45,8 +45,8 @@ function ActionTable({ order, decide }: { order: Order; decide: Decide }) {
   );
 }
 
-// Sends the selected action, signed with the name `by`, and shows the outcome in place.
-export function OrderActions({ order, setOrder, by }: { order: Order; setOrder: (order: Order) => void; by?: string }) {
+// Sends the selected action and shows the outcome in place.
+export function OrderActions({ order, setOrder }: { order: Order; setOrder: (order: Order) => void }) {
   const [status, setStatus] = useState('');
   const [busy, setBusy] = useState(false);
   const path = `/admin/v1/orders/${order.id}`;
@@ -57,7 +57,7 @@ export function OrderActions({ order, setOrder, by }: { order: Order; setOrder: 
     try {
       const updated = await fetchJson<Order>(`${path}/${action}`, {
         method: 'POST', headers: { 'Content-Type': 'application/json', 'If-Match': `"${order.version}"` },
-        body: JSON.stringify({ by: by?.trim() || undefined, reason: reason?.trim(), label }),
+        body: JSON.stringify({ reason: reason?.trim(), label }),
       });
       setOrder(updated);
       setStatus(`Done: ${name}. ${OUTCOMES[updated.status] ?? updated.status} ${updated.warning ?? ''}`);

@@ -24,7 +24,7 @@ function Contributions({ scoring, shadow = false }: { scoring: Scoring; shadow?:
 }
 
 // Falls back to the reasons in the order itself, which do not depend on the fraud service.
-function Reasons({ order, fraud }: { order: Order; fraud: OrderFraud | null }) {
+function Reasons({ order, fraud }: { order: Order; fraud: OrderFraud | undefined }) {
   const { reasons } = order.operator.fraud;
   if (!fraud?.assessment) return reasons.length > 0 ? <p>Reasons: {reasons.map(describeReason).join('; ')}.</p> : null;
   const { active, shadow } = fraud.assessment;
@@ -35,7 +35,7 @@ export const ReviewReasons = ({ order }: { order: Order }) => <Reasons order={or
 
 export function OrderFraudSection({ order }: { order: Order }) {
   // A review decision changes the order's version and may record a label.
-  const { data: fraud, error, reload } = useResource<OrderFraud>(`/admin/v1/orders/${order.id}/fraud`, order.version);
+  const { data: fraud, error, reload } = useResource<OrderFraud>(`/admin/v1/orders/${order.id}/fraud`, { version: order.version });
   const { run, status } = useChange(reload);
   const withdraw = () => run(() => fetchJson(`/admin/v1/orders/${order.id}/label`, { method: 'DELETE' }).then(() => 'The label is withdrawn.'));
   const label = fraud?.label;

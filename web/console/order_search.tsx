@@ -3,8 +3,10 @@ import { useRef, useState, type FormEvent } from 'react';
 import { money } from '../shared/money';
 import { Link, navigate } from '../shared/router';
 import type { Schema } from '../shared/schema';
+import { orderNumber } from '../shared/order_number';
 import { fetchJson, errorMessage } from './api';
 import { date } from './format';
+import { statusText } from './order_status';
 
 type Found = Schema<'OrderList'> & { text: string };
 
@@ -37,9 +39,9 @@ export function OrderSearch() {
       </form>
       <div role="status" ref={results} tabIndex={-1}>
         {error && <p>{error}</p>}
-        {found?.items.length === 0 && <p>No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, the last six characters of the number, or a full e-mail address.</p>}
-        {found && found.items.length > 0 && <ul className="found">{found.items.map(({ id, status, total, customer_name, created_at }) => (
-          <li key={id}><Link href={`/console/orders/${id}`}><bdi>{customer_name || 'Anonymised'}</bdi>, {date(created_at)}, {money(total)}</Link> {status.replace('_', ' ')} <code>…{id.slice(-6)}</code></li>
+        {found?.items.length === 0 && <p>No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, the order number, or a full e-mail address.</p>}
+        {found && found.items.length > 0 && <ul className="found">{found.items.map(({ id, status, fulfilment, total, customer_name, created_at }) => (
+          <li key={id}><Link href={`/console/orders/${id}`}><bdi>{customer_name || 'Anonymised'}</bdi>, {date(created_at)}, {money(total)}</Link> {statusText(status, fulfilment)} <code>{orderNumber(id)}</code></li>
         ))}</ul>}
         {found?.next_cursor && <p>Showing the newest matches. An e-mail address finds orders of any age. <button className="button text" onClick={() => search(found.text, found)}>Search older orders</button></p>}
       </div>

@@ -4,6 +4,7 @@ import type { Address, Order } from './action_effects';
 import { conditionSuffix } from './book_fields';
 import { date } from './format';
 import { OrderPrices, PaymentProvider, PaymentResolution, PayUntil } from './order_prices';
+import { statusText } from './order_status';
 
 const formatAddress = ({ line1, line2, postal_code, city, region, country }: Address) => [line1, line2, postal_code, city, region, country].filter(Boolean).join(', ');
 
@@ -11,7 +12,7 @@ export function OrderSummary({ order }: { order: Order }) {
   const { status, created_at, totals, lines, operator: { customer, billing_address, shipping_address, anonymised_at } } = order;
   return (
     <section className="order-summary" aria-label="Order summary">
-      <p><b>{status.replace('_', ' ')}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
+      <p><b>{statusText(status, order.fulfillment?.status)}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
       <PayUntil order={order} />
       <ul>{lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
       <OrderPrices order={order} />

@@ -1,46 +1,49 @@
 // Hooks that load data from the admin API and send changes to it.
-import { useEffect, useRef, useState, type FormEvent } from 'react';
+import { QueryClient, keepPreviousData, useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useRef, useState, type FormEvent } from 'react';
 import { navigate, useRoute } from '../shared/router';
 import { errorMessage, fetchJson } from './api';
 
-// Loads `path` on mount, on reload() and whenever `version` changes. Ignores superseded responses.
-export function useResource<T>(path: string, version?: unknown) {
-  const [data, setData] = useState<T | null>(null);
-  const [error, setError] = useState('');
-  const latest = useRef(0);
-  const load = (url: string, combine: (next: T) => T) => {
-    const request = ++latest.current;
-    return fetchJson<T>(url).then(
-      (next) => { if (request === latest.current) { setData(combine(next)); setError(''); } },
-      (failure) => { if (request === latest.current) setError(errorMessage(failure)); });
-  };
-  const reload = () => load(path, (next) => next);
-  useEffect(() => { reload(); }, [version]);
-  return { data, error, reload, load };
+// Data is dropped with its page and is not refreshed unasked, so that an operator acts neither on an
+// old copy nor on a row that has just moved. The shop may be local, so requests are sent offline too.
+export const queryClient = new QueryClient({
+  defaultOptions: {
+    queries: { gcTime: 0, retry: false, refetchOnWindowFocus: false, networkMode: 'always', placeholderData: keepPreviousData },
+    mutations: { networkMode: 'always' },
+  },
+});
+
+// Stores the response to a change. Cancels first, so that an earlier request cannot overwrite it.
+export const replaceData = (queryKey: unknown[], data: unknown) => queryClient.cancelQueries({ queryKey }).then(() => queryClient.setQueryData(queryKey, data));
+
+interface ResourceOptions<T> {
+  version?: unknown;  // A change reloads the data.
+  enabled?: boolean;
+  refreshMs?: number | ((data?: T) => number | false);  // Applies while the tab is visible.
 }
 
-const POLL_FIRST_MS = 300;
-const POLL_MAX_MS = 30_000;
-
-// Calls `reload` with a growing delay while `active` is set. A new `version` resets the delay.
-export function usePolling(active: boolean, version: unknown, reload: () => unknown) {
-  useEffect(() => {
-    if (!active) return;
-    let timer = 0;
-    const poll = (delayMs: number) => { timer = window.setTimeout(() => { reload(); poll(Math.min(2 * delayMs, POLL_MAX_MS)); }, delayMs); };
-    poll(POLL_FIRST_MS);
-    return () => clearTimeout(timer);
-  }, [active, version]);
+// Loads `path`. After a change of the path, `data` is that of the previous one while `outdated` is set.
+export function useResource<T>(path: string, { version, enabled, refreshMs }: ResourceOptions<T> = {}) {
+  const queryKey = [path, version];
+  const { data, error, isPlaceholderData, refetch } = useQuery({
+    queryKey, enabled,
+    queryFn: () => fetchJson<T>(path),
+    refetchInterval: ({ state }) => (typeof refreshMs === 'function' ? refreshMs(state.data) : refreshMs),
+  });
+  return { data, error: error ? errorMessage(error) : '', outdated: isPlaceholderData, reload: () => refetch(), setData: (next: T) => replaceData(queryKey, next) };
 }
 
 // Like useResource(), for a list with cursor pagination. loadMore() appends the next page to the
 // properties in `lists`.
 export function usePages<P extends { items: unknown[]; next_cursor: string | null }>(path: string, lists = ['items'] as (keyof P)[]) {
-  const { data: page, error, reload, load } = useResource<P>(path, path);
-  const loadMore = () => (page?.next_cursor
-    ? load(`${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(page.next_cursor)}`, (next) => lists.reduce((all, list) => ({ ...all, [list]: [page[list], next[list]].flat() }), next))
-    : reload());
-  return { page, error, reload, loadMore };
+  const { data, error, refetch, fetchNextPage } = useInfiniteQuery({
+    queryKey: [path],
+    queryFn: ({ pageParam }) => fetchJson<P>(pageParam ? `${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(pageParam)}` : path),
+    initialPageParam: '',
+    getNextPageParam: (last) => last.next_cursor,
+  });
+  const page = data && lists.reduce((all, list) => ({ ...all, [list]: data.pages.flatMap((each) => each[list]) }), data.pages.at(-1)!);
+  return { page, error: error ? errorMessage(error) : '', reload: () => refetch(), loadMore: () => fetchNextPage() };
 }
 
 // Keeps a list's filters in the page's URL. `query` is the "&name=value" of each filter that is set,

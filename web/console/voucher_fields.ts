@@ -2,12 +2,13 @@
 import { money, plain } from '../shared/money';
 import type { Schema } from '../shared/schema';
 import { minorUnits, narrow } from './book_fields';
+import { isoDay, startOfDay } from './format';
 
 export type Voucher = Schema<'Voucher'>;
 export type VoucherInput = Schema<'VoucherInput'>;
 export type ExcludedBook = Schema<'ExcludedBook'>;
 
-// `kind` is 'percentage' or 'amount', and `lastDay` is YYYY-MM-DD in the browser's time zone.
+// `kind` is 'percentage' or 'amount', and `lastDay` is YYYY-MM-DD in the shop's time zone.
 export type Texts = Record<'code' | 'kind' | 'value' | 'currency' | 'minimum' | 'lastDay' | 'usesMax', string>;
 export type FieldErrors = Partial<Record<keyof Texts | 'books', string>>;
 
@@ -17,16 +18,8 @@ export const discountOf = ({ amount, percentage_basis_points = 0 }: Voucher) => 
 // Returns the last moment at which the voucher is valid.
 export const lastValidMs = (expiresAt: string) => Date.parse(expiresAt) - 1;
 
-function lastDayOf(expiresAt?: string) {
-  if (!expiresAt) return '';
-  const at = new Date(lastValidMs(expiresAt));
-  return [at.getFullYear(), at.getMonth() + 1, at.getDate()].map((part) => `${part}`.padStart(2, '0')).join('-');
-}
-
-function endOfDay(day: string) {
-  const [year, month, date] = day.split('-').map(Number);
-  return new Date(year, month - 1, date + 1);
-}
+const lastDayOf = (expiresAt?: string) => (expiresAt ? isoDay(lastValidMs(expiresAt)) : '');
+const endOfDay = (day: string) => startOfDay(day, 1);
 
 export const textsOf = (voucher: Partial<Voucher>, defaultCurrency: string): Texts => ({
   code: voucher.code ?? '',

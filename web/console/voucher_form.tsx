@@ -98,7 +98,7 @@ export function VoucherForm(props: VoucherFormProps) {
         {(texts.kind === 'amount' || texts.minimum !== '') && field('currency', 'Currency code', { hint: 'The voucher applies only in this currency.' })}
       </div>
       <div className="book-fields">
-        {field('lastDay', 'Last valid day', { type: 'date', hint: 'Optional. In your time zone.' })}
+        {field('lastDay', 'Last valid day', { type: 'date', hint: 'Optional. In the shop’s time zone.' })}
         {field('usesMax', 'Number of uses', { inputMode: 'numeric', hint: `Optional. By all shoppers together.${uses ? ` Used so far: ${uses}.` : ''}` })}
         {id === undefined && field('code', 'Code', { wide: true, hint: 'At least 6 letters or digits. Leave it empty for a random code that cannot be guessed.' })}
       </div>

@@ -7,7 +7,6 @@ import type { Schema } from '../shared/schema';
 export type { Money } from '../shared/money';
 
 export type Book = Schema<'Book'>;
-export type CoverImage = NonNullable<Book['cover']>;
 
 // For each filter, the number of books that each value would match, with the other filters
 // unchanged.

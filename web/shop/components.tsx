@@ -1,30 +1,16 @@
 // Components and formatting helpers that several shop pages use.
-import { memo, useState, type ReactNode } from 'react';
-import { cachedBook, type SuggestionReason, type Book, type CoverImage } from './api';
-import { cover, type Shape } from '../shared/covers';
+import { memo, type ReactNode } from 'react';
+import { cachedBook, type SuggestionReason, type Book } from './api';
+import { Cover as BookCover, type CoverProps } from '../shared/cover';
 import { hasMessage, t } from './messages';
 import { LOCALE } from '../shared/locale';
+import { TIME_ZONE } from '../shared/time_zone';
 import { money, type Money } from '../shared/money';
 import { Link, navigateWithTransition } from '../shared/router';
 
 // ---- Covers ----
 
-const draw = ([Tag, attributes, content]: Shape, key: number): ReactNode => {
-  const Element = Tag as 'g';
-  return <Element key={key} {...attributes}>{Array.isArray(content) ? content.map(draw) : content}</Element>;
-};
-
-type CoverProps = { id: string; title: string; authors: string[]; cover?: CoverImage };
-
-// Shows the catalogue's cover image, or a generated cover if there is none or it fails to load.
-// Hidden from screen readers, because the title is always next to it.
-export const Cover = memo(function Cover({ id, title, authors, cover: image }: CoverProps) {
-  const [failedUrl, setFailedUrl] = useState<string>();
-  const picture = image ?? cachedBook(id)?.cover;
-  if (picture && picture.url !== failedUrl) return <img src={picture.url} width={picture.width} height={picture.height} className="cover" alt="" loading="lazy" decoding="async" onError={() => setFailedUrl(picture.url)} />;
-  const { width, height, shapes } = cover({ id, title, authors });
-  return <svg viewBox={`0 0 ${width} ${height}`} className="cover" aria-hidden>{shapes.map(draw)}</svg>;
-}, (previous, next) => previous.id === next.id && previous.title === next.title && `${previous.authors}` === `${next.authors}` && previous.cover?.url === next.cover?.url);
+export const Cover = (book: CoverProps) => <BookCover {...book} cover={book.cover ?? cachedBook(book.id)?.cover} />;
 
 export const Covers = ({ books }: { books: CoverProps[] }) => (
   <div className="standing">{books.slice(0, 4).map((book) => <Cover key={book.id} {...book} />)}</div>
@@ -114,4 +100,4 @@ export const BookItem = memo(function BookItem({ book, reason }: { book: ListedB
 
 export const BookGrid = ({ children }: { children: ReactNode }) => <ul className="shelf">{children}</ul>;
 
-export const formatDate = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric' });
+export const formatDate = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric', timeZone: TIME_ZONE });

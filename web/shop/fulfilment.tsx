@@ -8,6 +8,7 @@ import { SendForm } from './send_form';
 import { store } from './storage';
 import type { Schema } from '../shared/schema';
 import { withBase } from '../shared/site';
+import { orderNumber } from '../shared/order_number';
 
 type Details = Schema<'BuyerFulfilment'>;
 
@@ -20,7 +21,7 @@ function Withdrawal({ id, onDeclared }: { id: string; onDeclared: (details: Deta
   return (
     <>
       <button className="button second" aria-expanded={open} onClick={() => setOpen(!open)}>{t('withdrawal.start')}</button>
-      {open && <SendForm intro={t('withdrawal.text', { id })} label={t('withdrawal.note')} button={t('withdrawal.confirm')} send={declare} maxLength={500} />}
+      {open && <SendForm intro={t('withdrawal.text', { id: orderNumber(id) })} label={t('withdrawal.note')} button={t('withdrawal.confirm')} send={declare} maxLength={500} />}
     </>
   );
 }

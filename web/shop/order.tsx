@@ -7,15 +7,18 @@ import { linkToken, orderRequest } from './order_link';
 import { isTerminal, useOrder } from './order_updates';
 import { isFailedOrRejected, cart, findReorder, isPersistent, settleOrder, useStore } from './storage';
 import { LOCALE } from '../shared/locale';
+import { TIME_ZONE } from '../shared/time_zone';
 import { Covers, Title, UsedCopy, money } from './components';
 import { hasMessage, rich, t } from './messages';
 import { Challenge } from './payment/challenge';
 import { RecipientFacts } from './recipient';
 import { Totals, daysText } from './totals';
 import { Link, navigate, useTitle } from '../shared/router';
+import { orderNumber } from '../shared/order_number';
+import { useShop } from './shop_info';
 
 const STEPS = ['accepted', 'executing', 'completed'] as const;
-const time = (text: string) => new Date(text).toLocaleTimeString(LOCALE, { hour: 'numeric', minute: '2-digit' });
+const time = (text: string) => new Date(text).toLocaleTimeString(LOCALE, { hour: 'numeric', minute: '2-digit', timeZone: TIME_ZONE, timeZoneName: 'short' });
 
 // ---- Status messages ----
 
@@ -191,6 +194,7 @@ function NextAction({ order, reorderId, inCart }: { order: OwnOrder; reorderId?:
 
 export function OrderPage({ id }: { id: string }) {
   const { order, offline, applyOrder } = useOrder(id);
+  useShop();  // Renders again when the shop's time zone is known.
   const state = useStore();
   const storedOrder = state.placed.find((entry) => entry.id === id);
   const status = typeof order === 'object' ? order.status : undefined;
@@ -236,7 +240,7 @@ export function OrderPage({ id }: { id: string }) {
       <dl className="facts">
         {storedOrder && !unsuccessful && <RecipientFacts {...storedOrder} />}
         {own?.delivery_days && !unsuccessful && <><dt>{t('delivery.time')}</dt><dd>{daysText(own.delivery_days.min, own.delivery_days.max)}</dd></>}
-        <dt>{t('order.number')}</dt><dd><code>{order.id}</code></dd>
+        <dt>{t('order.number')}</dt><dd><code>{orderNumber(order.id)}</code></dd>
         {!own && <><dt>{t('order.books_label')}</dt><dd>{rich('order.other_browser', { link: <Link href="/orders">{t('order.other_browser_link')}</Link> })}</dd></>}
       </dl>
     </main>

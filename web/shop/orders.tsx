@@ -8,6 +8,8 @@ import { Covers, Title, conditionText, formatDate, money } from './components';
 import { t } from './messages';
 import { Link, useRoute, useTitle } from '../shared/router';
 import type { Schema } from '../shared/schema';
+import { orderNumber } from '../shared/order_number';
+import { useShop } from './shop_info';
 
 const PAGE_SIZE = 10;
 
@@ -52,6 +54,7 @@ function Entry({ order }: { order: ListedOrder }) {
       {authors ? <Covers books={lines.slice(0, 4).map(({ book_id, title }, i) => ({ id: book_id, title, authors: authors[i] }))} /> : <div className="standing" />}
       <div>
         <h2><Link href={`/orders/${id}`}>{formatDate(created_at)}</Link></h2>
+        <p className="small soft">{t('order.number')} {orderNumber(id)}</p>
         {'damaged' in order && <p>{t('orders.damaged')}</p>}
         <p className="small">{lines.map(({ title, condition }, i) => [i > 0 && ', ', <Title key={i} title={title} />, conditionText(condition) && ` (${conditionText(condition)})`])}</p>
       </div>
@@ -67,6 +70,7 @@ async function requestLink(email: string) {
 }
 
 export function Orders() {
+  useShop();  // Renders again when the shop's time zone is known.
   const [page, setPage] = useState<Page>();
   const [offline, setOffline] = useState(false);
   const { cart, placed } = useStore();

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react';
 import { apiRequest, type ShopInfo } from './api';
 import { language, t } from './messages';
 import { withBase } from '../shared/site';
+import { setTimeZone } from '../shared/time_zone';
 
 const RETRY_MS = 3000;
 
@@ -14,7 +15,8 @@ export function useShop() {
   const [shop, setShop] = useState(cached);
   const [failures, setFailures] = useState(0);
   useEffect(() => {
-    const timer = setTimeout(() => apiRequest<ShopInfo>('/v1/shop').then(({ body }) => setShop(cached = body), () => setFailures(failures + 1)), failures && RETRY_MS);
+    const apply = ({ body }: { body: ShopInfo }) => { setTimeZone(body.time_zone); setShop(cached = body); };
+    const timer = setTimeout(() => apiRequest<ShopInfo>('/v1/shop').then(apply, () => setFailures(failures + 1)), failures && RETRY_MS);
     return () => clearTimeout(timer);
   }, [failures]);
   return { shop, offline: !shop && failures > 0 };

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import test from 'node:test';
+import { build } from 'esbuild';
 import ts from 'typescript';
-import { WEB } from '../scripts/options.js';
+import { OPTIONS, WEB } from '../scripts/options.js';
 
 // Returns the modules that `file` imports by a relative path.
 function importsOf(file) {
@@ -33,6 +34,12 @@ function findCycles(nodes, edgesOf) {
 test('findCycles reports a cycle but not a shared dependency', () => {
   const graph = { a: ['b', 'c'], b: ['d'], c: ['d', 'a'], d: [] };
   assert.deepEqual(findCycles(Object.keys(graph), (node) => graph[node]), [['a', 'c', 'a']]);
+});
+
+test('the shop bundles no package but React', async () => {
+  const { metafile } = await build({ ...OPTIONS, entryPoints: ['shop/main.tsx'], metafile: true });
+  const packages = Object.keys(metafile.inputs).flatMap((path) => /node_modules\/([^/]+)/.exec(path)?.[1] ?? []);
+  assert.deepEqual(new Set(packages), new Set(['react', 'react-dom', 'scheduler']));
 });
 
 test('web/ has no import cycle', () => {

@@ -1,6 +1,7 @@
 // Converts the texts of the shipment and refund forms to requests. Has no side effects.
 import { plain } from '../../shared/money';
 import { minorUnits, narrow } from '../book_fields';
+import { isoDay } from '../format';
 
 // Texts and error messages by the name of the field.
 export type Texts = Record<string, string>;
@@ -40,8 +41,9 @@ export function trackingUrlFor(previous: Tracking, carrier: string, number: stri
   return applies ? previous.url.split(before).join(after) : '';
 }
 
-// Returns the first and last day (YYYY-MM-DD) of the month that is `offset` months after `today`, in UTC.
-export function monthRange(today: Date, offset: number) {
+// Returns the first and last day (YYYY-MM-DD) of the month that is `offset` months after the shop's current one.
+export function monthRange(offset: number) {
+  const today = new Date(isoDay(Date.now()));
   const dayOf = (month: number, day: number) => new Date(Date.UTC(today.getUTCFullYear(), today.getUTCMonth() + month, day)).toISOString().slice(0, 10);
   return { from: dayOf(offset, 1), to: dayOf(offset + 1, 0) };
 }

@@ -7,13 +7,13 @@ import { LoadError } from '../components';
 import { date } from '../format';
 import { OrderMessages } from '../messages/message_list';
 import { useOutcome } from '../outcome';
-import { usePolling, useResource } from '../requests';
+import { useResource } from '../requests';
 import { NeedsScope } from '../session';
 import { EmailForm, RecipientForm, TrackingForm } from './corrections';
 import { RefundForm } from './refund_form';
 import { ActionButtons, Refunds, UnmatchedRefunds, titleOf, type ActionProps } from './refunds';
 import { ShipmentForm } from './shipment_form';
-import { FULFILMENT_STATUSES, type Fulfilment, type Shipment } from './types';
+import { type Fulfilment, type Shipment } from './types';
 
 const DISPUTES = {
   open: 'Shipments and refunds are blocked until it is decided. Submit your evidence in the provider’s dashboard.',
@@ -128,10 +128,15 @@ function Forms({ fulfilment, report, order }: ActionProps & { order: Order }) {
 
 const hasPackingSlip = (fulfilment: Fulfilment) => canShip(fulfilment) && fulfilment.unmatched_refunds.length === 0;
 
+// A requested refund is decided within seconds, while a pending one can take days.
+function refundPollMs(fulfilment?: Fulfilment) {
+  const statuses = fulfilment?.refunds.map(({ status }) => status) ?? [];
+  return statuses.includes('requested') ? 500 : statuses.includes('pending') && 5000;
+}
+
 export function OrderFulfilment({ order, reloadOrder }: { order: Order; reloadOrder: () => void }) {
   const orderId = order.id;
-  const { data: fulfilment, error, reload } = useResource<Fulfilment>(`/admin/v1/orders/${orderId}/fulfilment`);
-  usePolling(fulfilment?.refunds.some(({ status }) => status === 'requested' || status === 'pending') ?? false, fulfilment?.version, reload);
+  const { data: fulfilment, error, reload } = useResource<Fulfilment>(`/admin/v1/orders/${orderId}/fulfilment`, { refreshMs: refundPollMs });
   const { report, outcome } = useOutcome(() => { reload(); reloadOrder(); });
   const props = fulfilment && { fulfilment, report };
   return (
@@ -140,7 +145,7 @@ export function OrderFulfilment({ order, reloadOrder }: { order: Order; reloadOr
       {outcome}
       <LoadError error={error} retry={reload} />
       {props && <>
-        <p><b>{FULFILMENT_STATUSES[fulfilment.status]}.</b> Paid {money(fulfilment.paid)}{fulfilment.refunded.minor > 0 && `, refunds ${money(fulfilment.refunded)}`}.{' '}
+        <p>Paid {money(fulfilment.paid)}{fulfilment.refunded.minor > 0 && `, refunds ${money(fulfilment.refunded)}`}.{' '}
           <a href={withBase(`/admin/v1/orders/${orderId}/receipt`)} target="_blank">Receipt</a>
           {hasPackingSlip(fulfilment) && <> · <a href={withBase(`/admin/v1/packing/slips?orders=${orderId}`)} target="_blank">Packing slip</a></>}
         </p>

@@ -3,9 +3,10 @@ import { useRef, useState } from 'react';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import { withBase } from '../../shared/site';
+import { orderNumber } from '../../shared/order_number';
 import { conditionSuffix } from '../book_fields';
 import { Checkbox, LoadError, StatusIcon } from '../components';
-import { date, shortId } from '../format';
+import { date } from '../format';
 import { useOutcome, type ReportOutcome } from '../outcome';
 import { usePages } from '../requests';
 import { NeedsScope, useHasScope } from '../session';
@@ -40,9 +41,9 @@ function Parcel({ order, selected, select, report }: ParcelProps) {
   return (
     <li className="parcel">
       <div className="heading">
-        <input type="checkbox" aria-label={`Select order ${shortId(id)}`} checked={selected} disabled={Boolean(blocked)} onChange={({ target }) => select(target.checked)} />
+        <input type="checkbox" aria-label={`Select order ${orderNumber(id)}`} checked={selected} disabled={Boolean(blocked)} onChange={({ target }) => select(target.checked)} />
         <div>
-          <h2><Link href={`/console/orders/${id}`}>Order {shortId(id)}</Link></h2>
+          <h2><Link href={`/console/orders/${id}`}>Order {orderNumber(id)}</Link></h2>
           <p>{SHIPPING_CLASSES[shipping_class]}{status === 'partly_shipped' && ', partly shipped'}</p>
           <p className="soft">{date(created_at)}</p>
         </div>

@@ -2,11 +2,12 @@
 import { useState } from 'react';
 import { Field } from '../book_form';
 import { Checkbox } from '../components';
-import { plural, shortId } from '../format';
+import { plural } from '../format';
 import type { ReportOutcome } from '../outcome';
 import { SubmissionForm, useSubmission } from '../submission';
 import { quantityError, readQuantities, trackingUrlFor, type Texts, type Tracking } from './form_values';
 import type { Line } from './types';
+import { orderNumber } from '../../shared/order_number';
 
 const STORAGE_KEY = 'bookstore-console-tracking';
 
@@ -35,7 +36,7 @@ interface ShipmentFormProps {
 
 export function ShipmentForm({ orderId, version, lines, report, onClose }: ShipmentFormProps) {
   const { submit, reject, failure, busy } = useSubmission(report,
-    `Do not send the parcel of order ${shortId(orderId)} yet: the order has changed, and the shipment was not saved. If the order has left the packing list, it was canceled, refunded or shipped in the meantime.`);
+    `Do not send the parcel of order ${orderNumber(orderId)} yet: the order has changed, and the shipment was not saved. If the order has left the packing list, it was canceled, refunded or shipped in the meantime.`);
   const [previous] = useState(previousTracking);
   const [carrier, setCarrier] = useState(previous.carrier);
   const [number, setNumber] = useState('');
@@ -58,7 +59,7 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
     if (!saved) return;
     rememberTracking(tracking);
     onClose();
-    report(`Order ${shortId(orderId)}: ${plural(copies, 'copy', 'copies')} shipped with ${tracking.carrier}.`);
+    report(`Order ${orderNumber(orderId)}: ${plural(copies, 'copy', 'copies')} shipped with ${tracking.carrier}.`);
   };
   return (
     <SubmissionForm name="Shipment" failure={failure} onSubmit={save} buttons={<>

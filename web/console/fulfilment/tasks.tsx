@@ -1,9 +1,9 @@
 // The to-do list on the overview page.
-import { useEffect } from 'react';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
+import { orderNumber } from '../../shared/order_number';
 import { LoadError } from '../components';
-import { count, date, plural, shortId } from '../format';
+import { count, date, plural } from '../format';
 import type { MessageList } from '../messages/message_list';
 import { useResource } from '../requests';
 
@@ -24,13 +24,9 @@ const Total = ({ href, total, more, one, many }: { href: string; total: number; 
 );
 
 export function Tasks() {
-  const { data: tasks, error, reload } = useResource<TaskList>('/admin/v1/tasks');
-  const failed = useResource<MessageList>('/admin/v1/messages?status=failed&limit=20');
+  const { data: tasks, error, reload } = useResource<TaskList>('/admin/v1/tasks', { refreshMs: REFRESH_MS });
+  const failed = useResource<MessageList>('/admin/v1/messages?status=failed&limit=20', { refreshMs: REFRESH_MS });
   const refresh = () => { reload(); failed.reload(); };
-  useEffect(() => {
-    const timer = setInterval(() => { if (!document.hidden) refresh(); }, REFRESH_MS);
-    return () => clearInterval(timer);
-  }, []);
   const failedCount = failed.data?.items.length ?? 0;
   const nothing = tasks && failed.data && tasks.to_pack + tasks.in_review + tasks.needs_attention + tasks.items.length + tasks.shortfalls.length + failedCount === 0;
   return (
@@ -45,7 +41,7 @@ export function Tasks() {
           <Total href="/console/messages?status=failed" total={failedCount} more={Boolean(failed.data?.next_cursor)} one="failed message" many="failed messages" />
         </ul>
         <ul className="single">{tasks.items.map(({ id, task, since }, i) => (
-          <li key={i}><Link href={`/console/orders/${id}`}>{ORDER_TASKS[task]}: order {shortId(id)}</Link> <span className="soft nowrap">since {date(since)}</span></li>
+          <li key={i}><Link href={`/console/orders/${id}`}>{ORDER_TASKS[task]}: order {orderNumber(id)}</Link> <span className="soft nowrap">since {date(since)}</span></li>
         ))}{tasks.shortfalls.map(({ book_id, title, on_hand, committed }) => (
           <li key={book_id}>
             <Link href="/console/packing">Obtain or refund {plural(committed - on_hand, 'missing copy', 'missing copies')}: <bdi>{title}</bdi></Link>{' '}

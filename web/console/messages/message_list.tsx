@@ -2,10 +2,11 @@
 import { useEffect, useState } from 'react';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
+import { orderNumber } from '../../shared/order_number';
 import { fetchJson } from '../api';
 import { LoadError, StatusIcon } from '../components';
 import { saveFile } from '../download';
-import { date, plural, shortId } from '../format';
+import { date, plural } from '../format';
 import { useChange, usePages, useResource } from '../requests';
 import { NeedsScope, useHasScope } from '../session';
 
@@ -47,7 +48,7 @@ function MessageItem({ message, canSendMail, reload }: { message: Message; canSe
   return (
     <details className="message" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <span><b>{channel === 'email' ? MAIL_KINDS[kind] ?? kind : kind}</b> <span className="soft">{channel === 'email' ? 'e-mail' : 'webhook'}{order_id && <span className="order-id">, order <span className="nowrap">{shortId(order_id)}</span></span>}</span></span>
+        <span><b>{channel === 'email' ? MAIL_KINDS[kind] ?? kind : kind}</b> <span className="soft">{channel === 'email' ? 'e-mail' : 'webhook'}{order_id && <span className="order-id">, order <span className="nowrap">{orderNumber(order_id)}</span></span>}</span></span>
         <span>{status === 'failed' && <StatusIcon kind="bad" />}{status === 'pending' && last_error && <StatusIcon kind="wait" />}{STATUSES[status]}</span>
         <time className="soft" dateTime={created_at}>{date(created_at)}</time>
       </summary>

@@ -117,6 +117,22 @@ test('no order is sent before its total was shown, and a superseded quote is dis
   assert.deepEqual(orders.map(({ expected_total }) => expected_total), [totals.grand]);
 });
 
+test('the postal code is sent once the tax depends on it, and a rate shows three decimals', async (t) => {
+  const postalCodes = [];
+  const errors = [{ pointer: '/shipping_address/postal_code', code: 'postal_code_required' }];
+  const { page } = await openCheckout(t, (empty) => empty.route('**/v1/quotes', async (route) => {
+    postalCodes.push(route.request().postDataJSON().shipping_address.postal_code);
+    if (!postalCodes.at(-1)) return route.fulfill({ status: 422, json: { status: 422, code: 'validation_failed', errors } });
+    const quote = await (await route.fetch()).json();
+    quote.totals.taxes[0].rate_basis_points = 887.5;
+    return route.fulfill({ json: quote });
+  }));
+  await fillIn(page, { Country: 'DE', 'Postal code': '10115' });
+  await waitForTotal(page);
+  assert.deepEqual([postalCodes[0], postalCodes.at(-1)], [undefined, '10115']);
+  assert.match(await totalsText(page), /8\.875%/);
+});
+
 test('a total cannot be ordered at the moment at which it appears', async (t) => {
   const { page, orders } = await openCheckout(t);
   await waitForTotal(page);

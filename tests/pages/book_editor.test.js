@@ -1,7 +1,7 @@
 // Tests of the console's book editor.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { signIn, TOKEN } from './operator.js';
+import { checkLayout, signIn, TOKEN } from './operator.js';
 import { accessible } from './shopper.js';
 
 const admin = (page, method, path, data) => page.request.fetch(`/admin/v1/books${path}`, { method, data, headers: { Authorization: `Bearer ${TOKEN()}` } });
@@ -67,7 +67,7 @@ test('an invalid field or a concurrent change saves nothing and keeps the input'
     await field(page, label).and(page.locator('[aria-invalid=true]:focus')).waitFor();
     await field(page, label).fill(good);
   }
-  assert.deepEqual(await accessible(page), []);
+  await checkLayout(page, 'book-editor');
   await admin(page, 'PUT', '/editor-conflict', { title: 'Okapi Trails', price: PRICE });
   await button(page, 'Save').click();
   await page.getByText('The book has changed since it was read.').waitFor();

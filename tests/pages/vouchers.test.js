@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { EVENTS, mockOrders, mockSession, mockTimeline, STUCK } from './console_mocks.js';
-import { signIn, TOKEN } from './operator.js';
+import { checkLayout, signIn, TOKEN } from './operator.js';
 import { accessible, mockTimeZone, visit } from './shopper.js';
 
 const admin = (page, method, path, data) => page.request.fetch(`/admin/v1/vouchers${path}`, { method, data, headers: { Authorization: `Bearer ${TOKEN()}` } });
@@ -33,7 +33,7 @@ test('a voucher is created with every field, in major units and the shop’s tim
 
   const row = page.getByRole('row', { name: code });
   assert.match(await row.innerText(), /€5\.50\s+from €20\.00, until 31 Jul 2099, 1 book excluded\s+0 of 100\s+Active/);
-  assert.deepEqual(await accessible(page), []);
+  await checkLayout(page, 'vouchers');
   const { amount, minimum, expires_at, excluded_books } = await stored(page, code);
   assert.deepEqual([amount, minimum, expires_at, excluded_books[0].title], [euros(550), euros(2000), '2099-07-31T22:00:00.000Z', 'Dune']);
 

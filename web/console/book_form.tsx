@@ -103,7 +103,7 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
   const { currency, unsaved, people, setPeople, failure, saving, save, field } = useBookForm(book, onSaved);
   const form = useRef<HTMLFormElement>(null);
   // Not a field: the next barcode that is scanned would be typed into it and saved.
-  useEffect(() => form.current?.focus(), []);
+  useEffect(() => { form.current?.focus(); form.current?.parentElement?.scrollIntoView(); }, []);
   useEffect(() => form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus(), [failure]);
   const adding = book.revision === undefined;
   const lines = { rows: 2, hint: 'One per line.' };

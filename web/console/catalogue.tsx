@@ -1,5 +1,6 @@
 // Catalogue page: the search, filters and pages of the table of books, and the editor of one book.
 import { useEffect, useRef, useState } from 'react';
+import { navigate } from '../shared/router';
 import type { Schema } from '../shared/schema';
 import { BookEditor, emptyBook, type EditedBook } from './book';
 import { BOOKS, Field, mayCloseForm } from './book_form';
@@ -54,15 +55,17 @@ export function Catalogue() {
   const { page, error, outdated, reload, pager } = useBookPage(query);
   const { report, announce, outcome } = useOutcome(reload);
   const [edited, setEdited] = useState<EditedBook>();
+  const main = useRef<HTMLElement>(null);
   const edit = (next?: EditedBook) => { if (next !== edited && mayCloseForm()) setEdited(next); };
   const onDone = (message: string, addedId?: string) => {
-    // Another form may have been opened while the request ran.
+    // Another page or form may have been opened while the request ran.
+    if (!main.current) return;
     setEdited((current) => (current === edited ? undefined : current));
-    if (addedId) filter('q').onChange(addedId);
+    if (addedId) navigate(`/console/catalogue?q=${addedId}`, { same: true });
     report(message);
   };
   return (
-    <main id="main" className="catalogue" tabIndex={-1} aria-busy={outdated || (!page && !error)}>
+    <main ref={main} id="main" className="catalogue" tabIndex={-1} aria-busy={outdated || (!page && !error)}>
       <div className="tools">
         <h1>Catalogue and stock</h1>
         <NeedsScope scope="catalogue" task="Changing books and stock">

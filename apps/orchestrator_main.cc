@@ -91,6 +91,8 @@ int main(int argc, char** argv) {
       telemetry::log(telemetry::Level::kWarning, "going_live", {{"reason", change}});
     process.readiness().add_warning("live_mode",
                                     [shop] { return going_live::missing_options(shop); });
+  } else if (const auto status = going_live::check_trial_mode(backends.pool); !status.ok()) {
+    return process.fail(status);
   }
   if (const auto& access = backends.operator_access) {
     if (const auto status = access->start(); !status.ok()) return process.fail(status);

@@ -50,7 +50,7 @@ export function PriceCell(props: CellProps) {
   const { currency } = book.price;
   const save = (text: string) => {
     const minor = minorUnits(text, currency);
-    if (!minor) throw new InputError(`Must be an amount such as ${plain({ currency, minor: 1250 })}.`);
+    if (!minor) throw new InputError(`Must be an amount above 0, such as ${plain({ currency, minor: 1250 })}.`);
     return change(props, { price: { currency, minor } });
   };
   return <NumberForm label={`Price of ${nameOf(book)} in ${currency}`} value={plain(book.price)} unit={currency} save={save} />;

@@ -113,6 +113,13 @@ std::string expected_closure(const ClusterAssessment& cluster, const PlatformOpt
   return "";
 }
 
+absl::Status prepare_trial_mode(const std::string& database, terminal::Console& console,
+                                const base::Clock& clock) {
+  postgres::Pool pool({.conninfo = database, .connections_max = 1}, clock);
+  BOOKSTORE_RETURN_IF_ERROR(going_live::check_trial_mode(pool));
+  return load_sample_catalogue(database, console, clock);
+}
+
 }  // namespace
 
 Platform::Platform(PlatformOptions options, terminal::Console& console, StopSignal& stop)
@@ -148,7 +155,7 @@ absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(create_service_roles());
   BOOKSTORE_RETURN_IF_ERROR(is_live_mode(options_.settings)
                                 ? prepare_live_mode()
-                                : load_sample_catalogue(endpoints_.database, console_, clock_));
+                                : prepare_trial_mode(endpoints_.database, console_, clock_));
   BOOKSTORE_RETURN_IF_ERROR(start_backup());
   BOOKSTORE_RETURN_IF_ERROR(start_services());
   BOOKSTORE_RETURN_IF_ERROR(update_config(state_, options_.changes));

@@ -13,7 +13,7 @@ from conftest import ROOT
 from fault_proxy import FaultProxy
 from fulfilment.fulfilment_client import Order, add_book, admin, buy, call, expect, place, running_shop
 from fulfilment.test_messages import Mailpit
-from security.shop_client import sql, wait_for
+from security.shop_client import request, sql, wait_for
 from stripe_doubles import seahaven
 from stripe_shop import StripeShop
 from test_settings import DOCUMENTED, attempt, live_options
@@ -106,7 +106,10 @@ def test_trial_orders_are_hidden_and_commit_no_stock(live):
         assert not (page["items"] or page.get("to_pack") or page.get("shortfalls")), path
     assert exported(platform) == []
     order = live.trial[1]
-    expect(200, order.as_operator("GET"))
+    assert order.fulfilment()["trial"]
+    receipt = request(platform, "GET", f"/v1/orders/{order.id}/receipt", None, {"Accept": "text/html"}, order.token)
+    assert "No money was paid" in receipt.text
+    assert expect(200, admin(platform, "GET", "/sales/summary"))["days"] == []
     expect(409, order.change(f"/orders/{order.id}/shipments", carrier="DHL"))
     expect(409, order.as_buyer("POST", "/cancel"))
     platform.run("audit")
@@ -117,6 +120,7 @@ def test_trial_orders_are_hidden_and_commit_no_stock(live):
     ("NJ", "11201", ["8.875", "8.88", "NY", "New York City"]),
     ("NY", "US-11201", ["8.875", "8.88", "NY", "New York City"]),
     ("NY", "14201", ["4", "4.00", "NY", ""]),
+    ("NJ", "14201", ["4", "4.00", "NY", ""]),
     ("NJ", "07030", ["0", "0.00", "", ""])])
 def test_export_has_the_jurisdiction_of_the_postal_code(live, region, postal_code, tax):
     order = complete(purchase_in(live, region, postal_code))
@@ -183,10 +187,12 @@ def test_status_reports_refused_payments_until_one_succeeds(live):
     wait_for(lambda: not is_reported(), "the end of the warning")
 
 
-def test_live_shop_restarts_with_a_warning_and_keeps_its_sales(live):
+def test_live_shop_refuses_the_sandbox_but_restarts_with_missing_options(live):
     complete(purchase_in(live))
     before = [row["order_id"] for row in exported(live.platform)], stock_of(live.platform, "own")
     live.platform.run("down")
-    assert "trial orders" not in live.platform.up("--shop-name", "Bookstore")
-    assert "live mode needs --shop-name" in live.platform.run("status", check=False)
+    refusal = attempt("up", "--detach", "--state", live.platform.state, "--payment-provider", "sandbox")
+    assert refusal.returncode != 0 and "has sold for real money" in refusal.stdout + refusal.stderr
+    assert "trial orders" not in live.platform.up("--shop-name", "Bookstore", "--public-url", "http://quill.example")
+    assert re.search("live mode needs --shop-name.*--public-url", live.platform.run("status", check=False))
     assert ([row["order_id"] for row in exported(live.platform)], stock_of(live.platform, "own")) == before

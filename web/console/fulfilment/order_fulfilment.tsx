@@ -144,7 +144,8 @@ export function OrderFulfilment({ order, reloadOrder }: { order: Order; reloadOr
       <h2 id="fulfilment-title">Shipping and refunds</h2>
       {outcome}
       <LoadError error={error} retry={reload} />
-      {props && <>
+      {fulfilment?.trial && <p><strong>This is a trial order.</strong> No money was paid, so do not ship it. It cannot be changed.</p>}
+      {props && !fulfilment.trial && <>
         <p>Paid {money(fulfilment.paid)}{fulfilment.refunded.minor > 0 && `, refunds ${money(fulfilment.refunded)}`}.{' '}
           <a href={withBase(`/admin/v1/orders/${orderId}/receipt`)} target="_blank">Receipt</a>
           {hasPackingSlip(fulfilment) && <> · <a href={withBase(`/admin/v1/packing/slips?orders=${orderId}`)} target="_blank">Packing slip</a></>}

@@ -340,6 +340,7 @@ json::Object Variables::receipt(const Record& record) const {
   for (const fulfilment::Refund& each : record.refunds)
     if (each.amount.gross_minor > 0) refunds.push_back(refund(record, each));
   if (record.seller) variables["seller"] = of_seller(*record.seller);
+  variables["trial"] = record.hidden;
   variables["paid_date"] = formats_.date(record.order.updated_at_ms);
   variables["written_off"] =
       record.written_off_minor > 0

@@ -99,6 +99,7 @@ json::Object fulfilment_json(const Record& record, base::WallMs now_ms) {
       {"refunded", money_json(record, balance.refunded.gross_minor)},
       {"refundable", money_json(record, balance.refundable.gross_minor)},
       {"delivery_refundable", money_json(record, balance.delivery_refundable.gross_minor)}};
+  if (record.hidden) object["trial"] = true;
   object["lines"] = lines_json(record, balance);
   object["shipments"] = array_of(record.shipments, shipment_json);
   object["refunds"] = array_of(

@@ -13,6 +13,11 @@ namespace {
 constexpr base::DurationMs kStepTimeoutMs = 60'000;
 
 constexpr postgres::Statement kWasLive{"SELECT FROM catalogue.live_mode"};
+// The CASE keeps a shop that was never live from scanning its orders.
+constexpr postgres::Statement kHasSoldLive{R"(
+  SELECT WHERE CASE WHEN EXISTS (SELECT FROM catalogue.live_mode)
+    THEN EXISTS (SELECT FROM orders.orders WHERE live AND state = 'completed')
+      AND NOT EXISTS (SELECT FROM executor.published_cluster WHERE closed_code = 'drill') END)"};
 // An order in the state `received` holds nothing and expires.
 constexpr postgres::Statement kUnfinishedTrialOrders{R"(
   SELECT order_id || ' (' || state || ')' AS name FROM orders.orders WHERE NOT live
@@ -94,7 +99,11 @@ std::string missing_options(const ShopOptions& options) {
   std::vector<std::string> missing;
   if (options.shop_name.empty() || options.shop_name == "Bookstore")
     missing.emplace_back("--shop-name (your own name for pages and e-mails)");
-  if (options.public_url.empty()) missing.emplace_back("--public-url (for the links in e-mails)");
+  const std::string& url = options.public_url;
+  // Browsers treat loopback as a secure context.
+  if (!url.starts_with("https://") && !url.starts_with("http://localhost:") &&
+      !url.starts_with("http://127.0.0.1:"))
+    missing.emplace_back("--public-url (with https, for payments and the links in e-mails)");
   if (options.smtp_url.empty()) missing.emplace_back("--smtp-url (no e-mail is sent without it)");
   return missing.empty() ? "" : "live mode needs " + absl::StrJoin(missing, ", ");
 }
@@ -113,6 +122,16 @@ absl::StatusOr<std::vector<std::string>> prepare(postgres::Pool& pool, const Sho
   }
   if (!samples.empty()) lines.push_back(samples);
   return lines;
+}
+
+absl::Status check_trial_mode(postgres::Pool& pool) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto sold,
+      pool.query(kHasSoldLive, {}, base::Deadline::after(pool.clock(), kStepTimeoutMs)));
+  if (sold.empty()) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "this shop has sold for real money, so it starts only with Stripe's live keys; use another "
+      "state folder or database for a trial");
 }
 
 }  // namespace bookstore::going_live

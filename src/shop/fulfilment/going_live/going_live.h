@@ -24,4 +24,8 @@ std::string missing_options(const ShopOptions& options);
 // Blocks. Idempotent, and may run in several processes at once.
 absl::StatusOr<std::vector<std::string>> prepare(postgres::Pool& pool, const ShopOptions& options);
 
+// For a start in any other mode. Returns FailedPrecondition if the shop has sold for real money,
+// unless it is a restore drill: test cards would buy real books, and refunds would fail. Blocks.
+absl::Status check_trial_mode(postgres::Pool& pool);
+
 }  // namespace bookstore::going_live

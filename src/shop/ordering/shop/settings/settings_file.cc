@@ -211,6 +211,10 @@ void read_tax_rates(const Field& groups, Settings& settings) {
       read_tax_place(entry, rate, settings);
       if (rate.country == kAllOthers && !rate.bindings.empty())
         entry.fail("would not apply to any country with a rate of its own; list the countries");
+      const Zone* zone = zone_for(settings, rate.country);
+      if ((!rate.region.empty() || !rate.postal_prefixes.empty()) && zone != nullptr &&
+          zone->tax_country == TaxCountry::kSeller)
+        entry.fail("would never apply; remove tax_country from the zone '" + zone->name + "'");
       rate.rate_millipercent = static_cast<int32_t>(entry.decimal(3, 100'000));
       if (!add_tax_keys(rate, keys))
         entry.fail("another rate has the same place, binding and valid_from; remove one");

@@ -115,6 +115,8 @@ TEST_F(SettingsFile, ErrorNamesTheLineAndField) {
       {"source", "postal_codes = [\"100-104\"]\nsource", "18: tax_rates[0].postal_codes[0]"},
       {"source", "postal_codes = [\"100\"]\nsource", "20: tax_rates[0].percent: must name the one"},
       {"[seller]", "time_zone = \"EST\"\n[seller]", "2: time_zone: must be an IANA name"},
+      {"countries", "tax_country = \"seller\"\ncountries",
+       "20: tax_rates[0].percent.US-NY: would never apply"},
       {"US-NY", "US-XX", "19: tax_rates[0].percent.US-XX: unknown region"},
       {"US = ", "US-ny = ", "19: tax_rates[0].percent.US-ny: another rate"},
       {"[seller]", "legal_languages = [\"../x\"]\n[seller]", "2: legal_languages[0]"}};

@@ -84,7 +84,7 @@ export function CoverButtons({ item: { book }, report }: CellProps) {
   const { mutate, isPending } = useMutation({
     mutationFn: async (file: File | null) => {
       await renewSession();  // The server accepts a large body only when signed in.
-      await fetchJson(`${BOOKS}/${book.id}/cover`, file ? { method: 'PUT', body: await reduceImage(file), headers: { 'Content-Type': 'application/octet-stream' } } : { method: 'DELETE' });
+      await fetchJson(`${BOOKS}/${book.id}/cover`, file ? { method: 'POST', body: await reduceImage(file), headers: { 'Content-Type': 'application/octet-stream' } } : { method: 'DELETE' });
     },
     onSuccess: (_, file) => report(`The cover of ${nameOf(book)} is ${file ? 'saved' : 'removed'}.`),
     onError: (error) => report(`Cover of ${nameOf(book)}: ${errorMessage(error)}`, true),

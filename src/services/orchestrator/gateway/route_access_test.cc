@@ -125,7 +125,7 @@ std::map<std::string, Callers> expected_callers() {
       {"POST /admin/v1/customers/export", orders},
       {"POST /admin/v1/catalogue/import", catalogue},
       {"GET /admin/v1/books", read},
-      {"PUT /admin/v1/books/{id}/cover", catalogue},
+      {"POST /admin/v1/books/{id}/cover", catalogue},
       {"DELETE /admin/v1/books/{id}/cover", catalogue},
       {"POST /admin/v1/books", catalogue},
       {"GET /admin/v1/books/{id}", read},

@@ -157,7 +157,7 @@ absl::Status delete_book(api::Call& call) {
 }
 
 constexpr api::Route kUploadCover{
-    .method = "PUT",
+    .method = "POST",
     .path = "/admin/v1/books/{id}/cover",
     .id = "uploadCover",
     .summary = "Upload the cover of a book",
@@ -173,7 +173,7 @@ constexpr api::Route kUploadCover{
                   {413, "The request body exceeds 2 MiB, or 64 KiB without an admin token."}},
     .problems = {"no_such_book", "validation_failed"},
 };
-absl::Status put_cover(api::Call& call) {
+absl::Status upload_cover(api::Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto book_id, edited_book_id(call));
   const std::string bytes = call.take_body();
   const auto image = covers::validate_image(bytes);
@@ -209,7 +209,7 @@ void add_edit_routes(api::Routes& routes) {
   routes.add(kGetBookRecord, get_book_record);
   routes.add(kReplaceBook, put_book);
   routes.add(kDeleteBook, delete_book);
-  routes.add(kUploadCover, put_cover);
+  routes.add(kUploadCover, upload_cover);
   routes.add(kDeleteCover, delete_cover);
 }
 

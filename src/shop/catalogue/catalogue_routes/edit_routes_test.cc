@@ -27,7 +27,7 @@ class BookEditRoutesTest : public ApiTest {
   }
   http::Response upload(const std::string& book_id, const std::string& bytes) {
     return send(
-        "PUT", "/admin/v1/books/" + book_id + "/cover",
+        "POST", "/admin/v1/books/" + book_id + "/cover",
         {{"Authorization", operator_bearer()}, {"Content-Type", "application/octet-stream"}},
         bytes);
   }

@@ -99,8 +99,9 @@ std::map<std::string, std::set<int>> utc_offsets_minutes(std::span<const int64_t
 }
 
 bool is_time_zone(const std::string& name) {
-  return name == "UTC" ||
-         (name.find('/') != std::string::npos && *time_zone(name) != icu::TimeZone::getUnknown());
+  icu::UnicodeString id;
+  return name == "UTC" || (name.find('/') != std::string::npos &&
+                           to_utf8(time_zone(name)->getID(id)) != UCAL_UNKNOWN_ZONE_ID);
 }
 
 int64_t utc_offset_ms(const std::string& zone, int64_t time_ms) {

@@ -130,7 +130,7 @@ TEST_F(ChangeFeed, RetentionRefusesOnlyCursorsThatAreBehind) {
 
 TEST_F(ChangeFeed, RetentionKeepsPendingAndRecentMessages) {
   add_endpoint("https://all.example");
-  sql(change_sql("dispute.opened", 3));
+  sql(change_sql("withdrawal.closed", 3));
   dispatch();
   sql("UPDATE orders.message SET status = CASE WHEN message_id % 3 = 0 THEN status ELSE 'failed' "
       "END, created_at = now() - interval '2 hours' * (message_id % 3 < 2)::int");

@@ -10,7 +10,7 @@ class OutboxQueue : public OutboxTest {
  protected:
   void queue(int count) {
     endpoint_ = add_endpoint("https://receiver.example");
-    sql(change_sql("dispute.opened", count));
+    sql(change_sql("withdrawal.closed", count));
     while (dispatch() > 0) continue;
   }
   std::optional<LeasedBatch> lease() { return lease_batch(pool(), endpoint_, deadline()).value(); }

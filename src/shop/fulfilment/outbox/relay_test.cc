@@ -62,7 +62,7 @@ TEST_F(OutboxRelay, TwoRelaysDeliverOnceDespiteSlowEndpointAndStopPromptly) {
   add_endpoint(origin_ + "/slow");
   add_endpoint(origin_ + "/ok");
   auto first = start(), second = start();
-  sql(change_sql("dispute.opened", 30));
+  sql(change_sql("withdrawal.closed", 30));
   wait_for_messages("status = 'delivered'", 30);
   const base::Deadline before_timeout = base::Deadline::after(system_clock_, 10'000);
   first.reset();

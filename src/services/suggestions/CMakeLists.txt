@@ -1,8 +1,8 @@
 # suggestions_core holds the pure ranking code. suggestions adds the PostgreSQL stores, the
 # background workers that update them, and the gRPC service.
 bookstore_library(NAME suggestions_core LAYER 2 PROFILE cpu_bound
-  HDRS book.h vectors/book_text.h ranking/co_purchase.h ranking/demand.h ranking/diversity.h ranking/edition.h ranking/features.h ranking/ranking.h ranking/weights.h ranking/reason.h ranking/series.h ranking/audience.h ranking/similar.h
-  SRCS vectors/book_text.cc ranking/co_purchase.cc ranking/demand.cc ranking/diversity.cc ranking/edition.cc ranking/features.cc ranking/ranking.cc ranking/weights.cc ranking/reason.cc ranking/series.cc ranking/audience.cc ranking/similar.cc
+  HDRS book.h vectors/book_text.h ranking/co_purchase.h ranking/demand.h ranking/diversity.h ranking/overlap.h ranking/features.h ranking/ranking.h ranking/weights.h ranking/reason.h ranking/series.h ranking/audience.h ranking/similar.h
+  SRCS vectors/book_text.cc ranking/co_purchase.cc ranking/demand.cc ranking/diversity.cc ranking/overlap.cc ranking/features.cc ranking/ranking.cc ranking/weights.cc ranking/reason.cc ranking/series.cc ranking/audience.cc ranking/similar.cc
   DEPS base catalogue_core embedding_core json
   EXTERNAL absl)
 
@@ -20,7 +20,7 @@ bookstore_library(NAME suggestions LAYER 4
   EXTERNAL absl threads)
 
 bookstore_test(NAME suggestions_core_test LABELS fast pure DEPS suggestions_core EXTERNAL rapidcheck
-  SRCS ranking/co_purchase_test.cc ranking/diversity_test.cc ranking/edition_test.cc ranking/similar_test.cc ranking/ranking_test.cc ranking/weights_test.cc)
+  SRCS ranking/co_purchase_test.cc ranking/diversity_test.cc ranking/overlap_test.cc ranking/similar_test.cc ranking/ranking_test.cc ranking/weights_test.cc)
 bookstore_test(NAME suggestions_training_test LABELS fast pure DEPS suggestions_training_core
   SRCS training/history_file_test.cc training/softmax_fit_test.cc training/study_test.cc)
 bookstore_test(NAME suggestions_test LABELS fast database

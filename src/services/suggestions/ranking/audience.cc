@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "suggestions/ranking/edition.h"
+#include "suggestions/ranking/overlap.h"
 
 namespace bookstore::suggestions {
 namespace {

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "absl/strings/match.h"
-#include "suggestions/ranking/edition.h"
+#include "suggestions/ranking/overlap.h"
 #include "suggestions/ranking/series.h"
 
 namespace bookstore::suggestions {
@@ -40,7 +40,7 @@ bool within_limits(const ParsedBook& next, const std::vector<const ParsedBook*>&
   }
   size_t in_series = 0;
   for (const ParsedBook* other : chosen) {
-    if (same_work(next.work, other->work)) return false;
+    if (overlaps(next.work, other->work)) return false;
     if (same_series(next.work.position, other->work.position,
                     share_author(*next.book, *other->book)))
       ++in_series;

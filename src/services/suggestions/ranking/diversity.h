@@ -35,7 +35,7 @@ struct Scored {
 // selection order. Each step takes the candidate that maximises relevance * score - (1 - relevance)
 // * (highest metadata_similarity() to a selected book). Ties go to the earlier candidate.
 //
-// Skips editions and sets of selected books (same_work()), and books whose author or series has
+// Skips editions and sets of selected books (overlaps()), and books whose author or series has
 // reached its share, even if the list stays shorter than `limit`. Also skips books for which
 // `is_allowed`, if given, returns false. It is called only for books that are about to be selected.
 std::vector<size_t> choose_diverse(const std::vector<Scored>& candidates, size_t limit,

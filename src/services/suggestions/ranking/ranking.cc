@@ -7,8 +7,8 @@
 
 #include "suggestions/ranking/audience.h"
 #include "suggestions/ranking/diversity.h"
-#include "suggestions/ranking/edition.h"
 #include "suggestions/ranking/features.h"
+#include "suggestions/ranking/overlap.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -77,7 +77,7 @@ std::vector<const BlendedCandidate*> best_other_works(const std::vector<BlendedC
     if (best.size() == count) break;
     if (!has_reason(*one.evidence, has_cart)) continue;
     const Work work = work_of(one.evidence->candidate->book);
-    if (std::ranges::none_of(anchor_works, [&](const Work& own) { return same_work(own, work); }))
+    if (std::ranges::none_of(anchor_works, [&](const Work& own) { return overlaps(own, work); }))
       best.push_back(&one);
   }
   return best;

@@ -19,7 +19,7 @@ struct Suggestion {
 };
 
 // Ranks the candidates and returns up to `limit`, best first, with ties broken by book id. Omits
-// the books that compute_features() omits, other editions of the anchors (edition.h), mature books
+// the books that compute_features() omits, other editions of the anchors (overlap.h), mature books
 // that no anchor justifies (audience.h), and books for which there is no true reason. Pure.
 //
 // The score is the weighted sum of the features, scaled so that the best candidate has 1.

@@ -7,7 +7,7 @@
 
 #include "suggestions/ranking/audience.h"
 #include "suggestions/ranking/diversity.h"
-#include "suggestions/ranking/edition.h"
+#include "suggestions/ranking/overlap.h"
 #include "suggestions/ranking/series.h"
 
 namespace bookstore::suggestions {
@@ -180,7 +180,7 @@ std::vector<RelatedBook> related_books(const Book& book, const std::vector<Candi
     const Evidence evidence = content_evidence(profile, anchor, cosine, unrelated_cosine);
     const BoughtWith* pair = co_purchase_with(candidate, book);
     if (!pair && evidence.total() < kEvidenceMin) continue;
-    if (is_unsuitable(profile, anchor) || same_work(work, work_of(candidate.book))) continue;
+    if (is_unsuitable(profile, anchor) || overlaps(work, work_of(candidate.book))) continue;
     double score = evidence.total() + kTitleCosineScore * std::max(0.0, cosine);
     const double recent_buyers = candidate.sales.decayed[kMediumTerm];
     score += kSalesScore * recent_buyers / (recent_buyers + kSalesScoreBuyers);

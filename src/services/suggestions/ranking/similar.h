@@ -18,7 +18,7 @@ inline constexpr double kDefaultUnrelatedCosine = 0.3;
 
 // Returns up to `limit` candidates that are related to `book`, best first, with ties broken by book
 // id. The list is shorter, or empty, if too few are related. Omits sold-out books and the editions
-// and sets of `book` (edition.h), and applies choose_diverse(). Candidate ids must be distinct.
+// and sets of `book` (overlap.h), and applies choose_diverse(). Candidate ids must be distinct.
 std::vector<Suggestion> rank_similar(const Book& book, const std::vector<Candidate>& candidates,
                                      size_t limit, double unrelated_cosine);
 

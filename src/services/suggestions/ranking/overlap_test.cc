@@ -1,4 +1,4 @@
-#include "suggestions/ranking/edition.h"
+#include "suggestions/ranking/overlap.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -12,8 +12,8 @@ bool same(const std::string& a, const std::string& b, const std::string& author 
           const std::string& other_author = "Ann Author") {
   const Work one = work_of({"1", a, {author}, {}, ""}),
              two = work_of({"2", b, {other_author}, {}, ""});
-  EXPECT_EQ(same_work(one, two), same_work(two, one)) << a << " / " << b;
-  return same_work(one, two);
+  EXPECT_EQ(overlaps(one, two), overlaps(two, one)) << a << " / " << b;
+  return overlaps(one, two);
 }
 
 TEST(Edition, EditionsOfOneTitleAreSameWork) {
@@ -98,7 +98,7 @@ RC_GTEST_PROP(Edition, ComparisonIsSymmetricForAnyTitles, ()) {
   const auto title = [&] { return absl::StrJoin(*titles, ""); };
   const Work a = work_of({"1", title(), {"Ann Author"}, {}, ""});
   const Work b = work_of({"2", title(), {"Ann Author"}, {}, ""});
-  RC_ASSERT(same_work(a, b) == same_work(b, a));
+  RC_ASSERT(overlaps(a, b) == overlaps(b, a));
 }
 
 TEST(Edition, SameTitleByDifferentAuthorsIsDifferentWork) {
@@ -115,8 +115,8 @@ TEST(Edition, HandlesMalformedAndNonLatinTitles) {
 
 TEST(Edition, OffersOfOneIsbnAreSameWorkWhateverTheirTitles) {
   const Work fresh = work_of({.title = "Tides", .isbn13 = "9780306406157"});
-  EXPECT_TRUE(same_work(fresh, work_of({.title = "Signed copy", .isbn13 = "9780306406157"})));
-  EXPECT_FALSE(same_work(fresh, work_of({.title = "Signed copy"})));
+  EXPECT_TRUE(overlaps(fresh, work_of({.title = "Signed copy", .isbn13 = "9780306406157"})));
+  EXPECT_FALSE(overlaps(fresh, work_of({.title = "Signed copy"})));
 }
 
 TEST(Edition, SeriesFieldsDistinguishAndOrderVolumes) {
@@ -124,7 +124,7 @@ TEST(Edition, SeriesFieldsDistinguishAndOrderVolumes) {
       .title = "Charts", .authors = {"Mara Lind"}, .series = "The Charts", .volume = "1"};
   Book second = first;
   second.volume = "2";
-  EXPECT_FALSE(same_work(work_of(first), work_of(second)));
+  EXPECT_FALSE(overlaps(work_of(first), work_of(second)));
   EXPECT_TRUE(is_next_volume(second, first));
   EXPECT_TRUE(is_next_volume({.title = "Reefs (Charts, #3)", .authors = {"Mara Lind"}}, second));
 }

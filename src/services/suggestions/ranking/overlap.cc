@@ -1,4 +1,4 @@
-#include "suggestions/ranking/edition.h"
+#include "suggestions/ranking/overlap.h"
 
 #include <algorithm>
 #include <array>
@@ -321,7 +321,7 @@ Work work_of(const Book& book) {
   return work;
 }
 
-bool same_work(const Work& a, const Work& b) {
+bool overlaps(const Work& a, const Work& b) {
   if (!a.isbn13.empty() && a.isbn13 == b.isbn13) return true;
   if (a.title.empty() || b.title.empty()) return false;
   const bool has_set = std::max(a.contents, b.contents) >= Work::Contents::kNamed;

@@ -42,7 +42,7 @@ Work work_of(const Book& book);
 // - A set or omnibus matches the books in it: "Animal Farm / 1984" and "1984", or "#1-3" and "#2".
 //   If its title does not list its contents, it matches every book by its first author that is not
 //   marked as part of another series.
-bool same_work(const Work& a, const Work& b);
+bool overlaps(const Work& a, const Work& b);
 
 // Splits UTF-8 text into lowercase words without accents. "&" and "/" become the word "and".
 std::vector<std::string> folded_words(std::string_view text);

@@ -187,6 +187,38 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     1e9)
 $$;
 
+-- The sort key of a title: its plain() form without a leading article of the book's language.
+CREATE FUNCTION catalogue.sort_title(title text, language text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+  SELECT regexp_replace(catalogue.plain(title), CASE language
+    WHEN 'en' THEN '^(the|an?) '              WHEN 'und' THEN '^(the|an?) '
+    WHEN 'de' THEN '^(the|der|die|das|eine?) ' WHEN 'fr' THEN '^(the|les?|la?|une?) '
+    WHEN 'es' THEN '^(the|el|las?|los|una?) '  WHEN 'it' THEN '^(the|il?|l[aeo]?|gli|un[ao]?) '
+    WHEN 'nl' THEN '^(the|de|het|een) '        WHEN 'pt' THEN '^(the|[ao]s?|uma?) '
+    ELSE '^the ' END, '')
+$$;
+
+-- Returns a query for book.search that every book with all `phrases` matches. It is not sufficient,
+-- because descriptions are indexed by their stems and adjacent positions may be in two fields.
+CREATE FUNCTION catalogue.phrase_query(phrases text[]) RETURNS tsquery
+LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS $$
+  SELECT string_agg('(' || nullif(CASE WHEN catalogue.pairs(phrase) = phrase
+    THEN phraseto_tsquery('pg_catalog.simple', phrase) || phraseto_tsquery('pg_catalog.english', phrase)
+    ELSE plainto_tsquery('pg_catalog.simple', array_to_string(tsvector_to_array(catalogue.query_words(phrase)), ' '))
+    END::text, '') || ')', ' & ')::tsquery
+  FROM unnest(catalogue.plain_each(phrases)) AS phrase
+$$;
+
+-- Returns true if each of `phrases`, results of plain(), occurs as whole words in one of `fields`.
+CREATE FUNCTION catalogue.has_phrases(fields text[], phrases text[]) RETURNS boolean
+LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE COST 1000 AS $$
+  SELECT bool_and(phrase = '' OR EXISTS (
+    SELECT FROM unnest(fields) AS field
+    WHERE strpos(' ' || catalogue.plain(field) || ' ',
+                 CASE WHEN catalogue.pairs(phrase) = phrase THEN ' ' || phrase || ' ' ELSE phrase END) > 0))
+  FROM unnest(phrases) AS phrase
+$$;
+
 -- Returns a barcode without case, punctuation and leading zeros, so that a UPC equals its EAN.
 CREATE FUNCTION catalogue.barcode_key(code text) RETURNS text
 LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS $$
@@ -291,6 +323,12 @@ CREATE TABLE catalogue.book (
   condition_note    text   NOT NULL DEFAULT '',
   barcodes          text[] NOT NULL DEFAULT '{}',
   plain_title       text   GENERATED ALWAYS AS (catalogue.plain(title)) STORED,
+  sort_title        text   COLLATE "C" GENERATED ALWAYS AS (catalogue.sort_title(title, language)) STORED,
+  plain_publisher   text   GENERATED ALWAYS AS (catalogue.plain(publisher)) STORED,
+  plain_series      text   GENERATED ALWAYS AS (catalogue.plain(series)) STORED,
+  work_keys         bigint[] NOT NULL DEFAULT '{}',  -- see work.h
+  work_id           text,  -- NULL for the only offer of its work
+  stocked           boolean NOT NULL DEFAULT false,  -- has had copies; see inventory.mark_stocked()
   plain_subjects    text[] GENERATED ALWAYS AS (catalogue.plain_each(subjects)) STORED,
   search            tsvector GENERATED ALWAYS AS (catalogue.search_document(
     language, title, subtitle, other_titles, series, volume, authors, contributor_names, subjects,
@@ -299,22 +337,34 @@ CREATE TABLE catalogue.book (
 -- Ranking reads this column of every candidate, so other columns move to the TOAST table first.
 ALTER TABLE catalogue.book ALTER COLUMN search SET STORAGE MAIN;
 
--- Lists. The "C" collation keeps the order independent of the collation library.
-CREATE UNIQUE INDEX book_by_title ON catalogue.book ((title COLLATE "C"), (book_id COLLATE "C"));
-CREATE INDEX used_book_by_title ON catalogue.book ((title COLLATE "C"), (book_id COLLATE "C"))
-  WHERE condition <> 'new';
-CREATE INDEX book_by_price ON catalogue.book (price_minor);
-CREATE INDEX book_by_year ON catalogue.book (coalesce(year, 9999));
-CREATE INDEX book_by_year_down ON catalogue.book (coalesce(year, -9999) DESC);
+-- Lists (docs/adr/0132). The "C" collation keeps the order independent of the collation library.
+-- Each order has an index with its tie-breakers, because thousands of books share a price or year.
+CREATE UNIQUE INDEX book_by_title ON catalogue.book (sort_title, (book_id COLLATE "C"));
+CREATE INDEX book_by_price ON catalogue.book (price_minor, sort_title);
+CREATE INDEX book_by_price_down ON catalogue.book (price_minor DESC, sort_title);
+CREATE INDEX book_by_year ON catalogue.book (coalesce(year, 9999), sort_title);
+CREATE INDEX book_by_year_down ON catalogue.book (coalesce(year, -9999) DESC, sort_title);
+CREATE INDEX used_book_by_title ON catalogue.book (sort_title) WHERE condition <> 'new';
+CREATE INDEX stocked_by_title ON catalogue.book (sort_title) WHERE stocked;
+CREATE INDEX stocked_by_price ON catalogue.book (price_minor, sort_title) WHERE stocked;
+CREATE INDEX stocked_by_year_down ON catalogue.book (coalesce(year, -9999) DESC, sort_title) WHERE stocked;
+CREATE INDEX stocked_by_sales_rank ON catalogue.book (sales_rank) WHERE stocked AND sales_rank IS NOT NULL;
+CREATE INDEX stocked_by_sale_date ON catalogue.book (on_sale_date) WHERE stocked AND on_sale_date IS NOT NULL;
+CREATE INDEX staff_pick_by_change ON catalogue.book (updated_at) WHERE staff_pick;
+CREATE INDEX book_by_work ON catalogue.book (work_id) WHERE work_id IS NOT NULL;
+CREATE INDEX book_by_work_key ON catalogue.book USING gin (work_keys) WITH (fastupdate = off);
+-- The order of embedding. The included columns let the indexer count without reading the books.
+CREATE INDEX book_stocked_first ON catalogue.book ((NOT stocked), book_id) INCLUDE (stocked, revision);
 CREATE INDEX book_by_revision ON catalogue.book (revision);
 -- Search and its filters.
 CREATE INDEX book_by_words ON catalogue.book USING gin (search) WITH (fastupdate = off);
 CREATE INDEX book_by_subject ON catalogue.book USING gin (plain_subjects) WITH (fastupdate = off);
 CREATE INDEX book_by_author ON catalogue.book USING gin (authors) WITH (fastupdate = off);
 CREATE INDEX book_by_language ON catalogue.book (language, price_minor);
-CREATE INDEX book_by_publisher ON catalogue.book
-  (catalogue.plain(publisher), (title COLLATE "C"), (book_id COLLATE "C")) WHERE publisher <> '';
-CREATE INDEX book_by_series ON catalogue.book (catalogue.plain(series)) WHERE series <> '';
+CREATE INDEX book_by_title_prefix ON catalogue.book ((plain_title COLLATE "C"));
+CREATE INDEX book_by_form ON catalogue.book (binding, availability, condition);
+CREATE INDEX book_by_publisher ON catalogue.book (plain_publisher) WHERE plain_publisher <> '';
+CREATE INDEX book_by_series ON catalogue.book (plain_series) WHERE plain_series <> '';
 CREATE INDEX book_by_isbn13 ON catalogue.book (isbn13) WHERE isbn13 IS NOT NULL;
 CREATE INDEX book_by_barcode ON catalogue.book USING gin (catalogue.barcode_keys(barcodes))
   WITH (fastupdate = off) WHERE barcodes <> '{}';
@@ -375,7 +425,8 @@ CREATE TABLE catalogue.live_mode (
 CREATE VIEW catalogue.published_books AS
   SELECT book_id, isbn13, title, authors, year, language, subjects, description,
          price_minor, currency, initial_stock, revision, plain_subjects, search,
-         subtitle, contributor_names, publisher, binding, series, volume, availability, condition
+         subtitle, contributor_names, publisher, binding, series, volume, availability, condition,
+         plain_publisher, plain_series, work_id, stocked, on_sale_date
   FROM catalogue.book;
 
 CREATE VIEW catalogue.published_exclusions AS

@@ -28,6 +28,30 @@ CREATE TRIGGER guard BEFORE UPDATE ON inventory.stock FOR EACH ROW
   WHEN (NEW.held + NEW.sold > OLD.held + OLD.sold AND NEW.initial < NEW.held + NEW.sold)
   EXECUTE FUNCTION inventory.guard_stock();
 
+-- Every book with copies has catalogue.book.stocked, so that lists can skip a supplier's titles by
+-- an index. The flag is never cleared, so an order or a refund never locks a book.
+CREATE FUNCTION inventory.mark_stocked() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  UPDATE catalogue.book SET stocked = true WHERE book_id = NEW.book_id COLLATE "default" AND stocked IS FALSE;
+  RETURN NULL;
+END
+$$;
+CREATE TRIGGER mark_stocked AFTER INSERT OR UPDATE OF initial ON inventory.stock FOR EACH ROW
+  WHEN (NEW.initial > 0) EXECUTE FUNCTION inventory.mark_stocked();
+
+-- A book that was removed and is added again still has its stock.
+CREATE FUNCTION inventory.mark_new_book() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  NEW.stocked := NEW.initial_stock > 0 OR EXISTS (
+    SELECT FROM inventory.stock WHERE book_id = NEW.book_id AND initial + held + sold > 0);
+  RETURN NEW;
+END
+$$;
+CREATE TRIGGER mark_stocked BEFORE INSERT ON catalogue.book FOR EACH ROW
+  EXECUTE FUNCTION inventory.mark_new_book();
+
 -- Every change of stock.initial or stock.fulfilled.
 CREATE TABLE inventory.adjustment (
   book_id       text   COLLATE "C" NOT NULL,

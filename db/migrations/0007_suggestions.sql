@@ -154,4 +154,10 @@ CREATE TABLE suggestions.ranking_weights (
 -- unlike an anti-join it adds no join to the queries that use this view.
 CREATE VIEW suggestions.suggestible_stock AS
   SELECT book_id, free FROM inventory.published_stock
-  WHERE book_id NOT IN (SELECT book_id FROM catalogue.published_exclusions);
+  WHERE book_id NOT IN (SELECT book_id FROM catalogue.published_exclusions)
+    AND book_id NOT IN (SELECT book_id FROM catalogue.published_books
+                        WHERE stocked AND on_sale_date > (SELECT catalogue.today()));
+
+-- For the orchestrator's search and bestsellers. A higher demand means more recent buyers.
+CREATE VIEW suggestions.published_demand AS
+  SELECT book_id, demand FROM suggestions.book_buyers;

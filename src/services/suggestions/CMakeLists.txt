@@ -3,7 +3,7 @@
 bookstore_library(NAME suggestions_core LAYER 2 PROFILE cpu_bound
   HDRS book.h vectors/book_text.h ranking/co_purchase.h ranking/demand.h ranking/diversity.h ranking/overlap.h ranking/features.h ranking/ranking.h ranking/weights.h ranking/reason.h ranking/series.h ranking/audience.h ranking/similar.h
   SRCS vectors/book_text.cc ranking/co_purchase.cc ranking/demand.cc ranking/diversity.cc ranking/overlap.cc ranking/features.cc ranking/ranking.cc ranking/weights.cc ranking/reason.cc ranking/series.cc ranking/audience.cc ranking/similar.cc
-  DEPS base catalogue_core embedding_core json
+  DEPS base catalogue_core catalogue_work json
   EXTERNAL absl)
 
 # Offline replay of a purchase history, for `suggestions fit` and `bench recommend`.

@@ -17,8 +17,9 @@ struct Book {
   std::string description;  // Loaded only when the book is to be embedded.
   // True if the embedding is based on a description. Not set by every query.
   bool described = false;
+  std::string work_id = {};  // Empty for the only offer of its work (catalogue/work.h).
   // As in catalogue::Book. Empty if unknown.
-  std::string isbn13 = {}, subtitle = {}, series = {}, volume = {};
+  std::string subtitle = {}, series = {}, volume = {};
 
   friend bool operator==(const Book&, const Book&) = default;
 };

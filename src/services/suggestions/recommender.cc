@@ -29,11 +29,11 @@ constexpr size_t kBySubjectsMax = 30;       // Those with the most shared subjec
 // the subjects once rather than for each row.
 constexpr postgres::Statement kBySubjects{
     "WITH matching AS MATERIALIZED (SELECT book_id, title, authors, subjects, "
-    " isbn13, subtitle, series, volume "
-    " FROM catalogue.published_books WHERE"
+    " work_id, subtitle, series, volume "
+    " FROM catalogue.published_books WHERE stocked AND"
     " plain_subjects && (SELECT catalogue.plain_each($1::text[]))) "
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.isbn13, b.subtitle, b.series, b.volume, s.free "
+    " b.work_id, b.subtitle, b.series, b.volume, s.free "
     "FROM (SELECT * FROM matching WHERE book_id <> ALL($2::text[]) LIMIT $3) b "
     "JOIN suggestions.suggestible_stock s USING (book_id) WHERE s.free > 0 "
     "ORDER BY (SELECT count(*) FROM unnest(b.subjects) subject WHERE subject = ANY($1::text[])) "
@@ -77,6 +77,12 @@ constexpr size_t kBookAnchorsMax = 10;
 constexpr size_t kHistoryAnchorsMax = 10;
 constexpr int64_t kNotIndexedRetryMs = 5'000;
 
+absl::Status not_indexed() {
+  return rpc::make_error(absl::StatusCode::kUnavailable, "not_indexed",
+                         "these books have no embedding yet; retry later", /*retryable=*/true,
+                         kNotIndexedRetryMs);
+}
+
 void append(std::vector<std::string>& to, const std::vector<std::string>& from, size_t max_items) {
   for (size_t i = 0; i < from.size() && i < max_items; ++i) {
     if (std::find(to.begin(), to.end(), from[i]) == to.end()) to.push_back(from[i]);
@@ -110,12 +116,12 @@ std::vector<Anchor> anchors_of(std::vector<Book> books, const Recommender::Query
   return anchors;
 }
 
-// Removes mature books and all but the first offer of each ISBN. Returns the number removed.
+// Removes mature books and all but the first offer of each work. Returns the number removed.
 size_t drop_unsuitable(std::vector<Suggestion>& list) {
-  std::set<std::string> isbns;
+  std::set<std::string> works;
   return std::erase_if(list, [&](const Suggestion& one) {
     return is_mature(one.book) ||
-           (!one.book.isbn13.empty() && !isbns.insert(one.book.isbn13).second);
+           (!one.book.work_id.empty() && !works.insert(one.book.work_id).second);
   });
 }
 
@@ -156,17 +162,18 @@ absl::StatusOr<std::vector<Suggestion>> Recommender::suggest(const Query& query,
     return rpc::make_error(absl::StatusCode::kNotFound, "unknown_book",
                            "none of these books is in the catalogue");
   }
-  if (found.unindexed && !found.unknown && by_purchases.empty()) {
-    return rpc::make_error(absl::StatusCode::kUnavailable, "not_indexed",
-                           "these books have no embedding yet; retry later", /*retryable=*/true,
-                           kNotIndexedRetryMs);
-  }
+  const bool lacks_evidence = found.unindexed && !found.unknown && by_purchases.empty();
   const std::vector<Anchor> anchors = anchors_of(std::move(found.anchors), query, owned);
   auto candidates = merge(std::move(found.candidates), std::move(by_purchases));
   if (query.books.size() == 1 && !query.use_history) {
-    return similar_books(anchors.front().book, std::move(candidates), neighbour_query.excluded,
-                         query.limit, unrelated_cosine_, *lease, deadline);
+    // Subjects find related books even while a large catalogue is still being embedded.
+    auto similar =
+        similar_books(anchors.front().book, std::move(candidates), neighbour_query.excluded,
+                      query.limit, unrelated_cosine_, *lease, deadline);
+    if (lacks_evidence && similar.ok() && similar->empty()) return not_indexed();
+    return similar;
   }
+  if (lacks_evidence) return not_indexed();
   Weights weights = cart_weights();
   if (query.books.empty()) {
     BOOKSTORE_ASSIGN_OR_RETURN(weights, read_sales_and_weights(*lease, candidates, deadline));

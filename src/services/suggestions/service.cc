@@ -29,6 +29,22 @@ absl::Status bad_book_id() {
                          "a book id must be 1 to 64 letters, digits or _.-");
 }
 
+// Returns the distinct ids.
+absl::StatusOr<std::vector<std::string>> read_cart(
+    const google::protobuf::RepeatedPtrField<std::string>& book_ids) {
+  if (book_ids.empty() || book_ids.size() > kCartMax) {
+    return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_cart",
+                           "a cart must have 1 to 100 books");
+  }
+  std::vector<std::string> books;
+  std::set<std::string> seen;
+  for (const std::string& id : book_ids) {
+    if (!ids::valid_book_id(id)) return bad_book_id();
+    if (seen.insert(id).second) books.push_back(id);
+  }
+  return books;
+}
+
 telemetry::Counter& request_counter(telemetry::Registry& metrics, const char* result) {
   return metrics.counter("bookstore_suggestions_requests_total",
                          "Recommendation requests, by result.", {{"result", result}});
@@ -125,17 +141,9 @@ void Service::forget(const std::string& order_id, checkers::Epoch epoch) {
 absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call,
                                                  const InitRequest& request) {
   BOOKSTORE_RETURN_IF_ERROR(rpc::check_same_order(call, request.order()));
-  if (request.book_ids().empty() || request.book_ids_size() > kCartMax) {
-    return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_cart",
-                           "a cart must have 1 to 100 books");
-  }
+  BOOKSTORE_ASSIGN_OR_RETURN(auto books, read_cart(request.book_ids()));
   BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
-  Cart cart{.books = {}, .customer_id = request.customer_id()};
-  std::set<std::string> seen;
-  for (const std::string& id : request.book_ids()) {
-    if (!ids::valid_book_id(id)) return bad_book_id();
-    if (seen.insert(id).second) cart.books.push_back(id);
-  }
+  Cart cart{.books = std::move(books), .customer_id = request.customer_id()};
   const bool cached = carts_.put(rpc::key_text(request.order()),
                                  std::make_shared<const Cart>(std::move(cart)), clock_.steady_ms());
   if (!cached) return rpc::too_many_orders();
@@ -172,11 +180,13 @@ absl::StatusOr<Service::SuggestReply> Service::recommend(const rpc::ServerCall& 
                                                          const RecommendRequest& request) {
   BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
   BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
-  return compute_reply({.books = {},
-                        .customer_id = request.customer_id(),
-                        .use_history = true,
-                        .limit = request.limit()},
-                       call.deadline());
+  Recommender::Query query{.books = {},
+                           .customer_id = request.customer_id(),
+                           .use_history = true,
+                           .limit = request.limit()};
+  if (request.book_ids().empty()) return compute_reply(query, call.deadline());
+  BOOKSTORE_ASSIGN_OR_RETURN(query.books, read_cart(request.book_ids()));
+  return cached_reply(query, call.deadline());
 }
 
 // Serves small anonymous carts from the cache. Popular books are in many carts, and computing

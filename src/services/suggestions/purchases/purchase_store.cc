@@ -123,7 +123,7 @@ constexpr Statement kBoughtBy{
 
 constexpr Statement kBoughtWith{
     "SELECT b.book_id, anchor.book_id AS anchor_id, n.buyers, n.score, b.title, b.authors, "
-    " b.subjects, b.isbn13, b.subtitle, b.series, b.volume, s.free "
+    " b.subjects, b.work_id, b.subtitle, b.series, b.volume, s.free "
     "FROM unnest($1::text[]) AS anchor(book_id) CROSS JOIN LATERAL ("
     " SELECT neighbour_id, buyers, score FROM suggestions.neighbour "
     " WHERE book_id = anchor.book_id ORDER BY score DESC, neighbour_id LIMIT $3) n "
@@ -137,7 +137,7 @@ constexpr Statement kByAuthors{
     "  WHERE book_id = ANY($1::text[]) ORDER BY name LIMIT $5) author "
     "CROSS JOIN LATERAL ("
     " SELECT c.book_id, c.title, c.authors, c.subjects, "
-    " c.isbn13, c.subtitle, c.series, c.volume, s.free, p.buyers, p.short_demand, "
+    " c.work_id, c.subtitle, c.series, c.volume, s.free, p.buyers, p.short_demand, "
     "  p.demand, p.long_demand "
     " FROM catalogue.published_books c "
     " JOIN suggestions.suggestible_stock s ON s.book_id = c.book_id "
@@ -147,7 +147,7 @@ constexpr Statement kByAuthors{
 
 constexpr Statement kTrending{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.isbn13, b.subtitle, b.series, b.volume, s.free, p.buyers, p.short_demand, p.demand, "
+    " b.work_id, b.subtitle, b.series, b.volume, s.free, p.buyers, p.short_demand, p.demand, "
     " p.long_demand "
     "FROM suggestions.book_buyers p JOIN catalogue.published_books b USING (book_id) "
     "JOIN suggestions.suggestible_stock s USING (book_id) "

@@ -301,7 +301,7 @@ TEST_F(Purchases, BestsellersForNewCustomerOmitMatureBooks) {
 
 TEST_F(Purchases, BestsellersForNewCustomerHaveOneOfferPerIsbn) {
   for (const char* id : {"dune", "dune-used", "emma"}) put({id, id, {id}, {}, ""});
-  sql("UPDATE catalogue.book SET isbn13 = '9780441013593' WHERE book_id <> 'emma'");
+  sql("UPDATE catalogue.book SET work_id = 'dune' WHERE book_id <> 'emma'");
   for (int n = 1; n <= 18; ++n) {
     orders_->complete(TestOrders::customer(n), email(n),
                       {n <= 5 ? "emma" : (n <= 11 ? "dune-used" : "dune")});

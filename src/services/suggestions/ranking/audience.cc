@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "suggestions/ranking/overlap.h"
+#include "catalogue/work.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -64,10 +64,8 @@ struct Vocabulary {
 
 std::string normalise_subject(absl::string_view part) {
   std::string text;
-  for (const std::string& word : folded_words({part.data(), part.size()}))
+  for (const std::string& word : catalogue::folded_words({part.data(), part.size()}))
     text += (text.empty() ? "" : " ") + word;
-  // "C++" and "C#" must not become "c".
-  if (!text.empty() && (part.back() == '+' || part.back() == '#')) text += part.back();
   return text;
 }
 

@@ -95,6 +95,13 @@ std::vector<size_t> choose_diverse(const std::vector<Scored>& candidates, size_t
       }
     }
   }
+  for (size_t i = 0; config.fill && i < candidates.size() && chosen.size() < limit; ++i) {
+    if (std::ranges::count(chosen, i) > 0 || !within_limits(parsed[i], books, limit, limit) ||
+        (is_allowed && !is_allowed(*candidates[i].book)))
+      continue;
+    chosen.push_back(i);
+    books.push_back(&parsed[i]);
+  }
   return chosen;
 }
 

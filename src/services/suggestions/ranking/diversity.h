@@ -18,6 +18,8 @@ struct DiversityConfig {
   // Maximum fraction of the list per author and per series, rounded up to at least one book.
   double author_share = 0.25;
   double series_share = 0.2;
+  // Places that would stay empty go to the first candidates that only these shares excluded.
+  bool fill = false;
 };
 
 // Returns a similarity in 0..1: 0.5 for a shared author, plus 0.5 times the Jaccard index of the
@@ -36,7 +38,7 @@ struct Scored {
 // * (highest metadata_similarity() to a selected book). Ties go to the earlier candidate.
 //
 // Skips editions and sets of selected books (overlaps()), and books whose author or series has
-// reached its share, even if the list stays shorter than `limit`. Also skips books for which
+// reached its share. Also skips books for which
 // `is_allowed`, if given, returns false. It is called only for books that are about to be selected.
 std::vector<size_t> choose_diverse(const std::vector<Scored>& candidates, size_t limit,
                                    const DiversityConfig& config,

@@ -107,5 +107,13 @@ RC_GTEST_PROP(Diversity, RespectsAuthorAndSeriesLimits, ()) {
   }
 }
 
+TEST(Diversity, FillsEmptyPlacesWithOtherWorksOfOneAuthor) {
+  const Book first{"a", "Ebb", {"Mara Lind"}}, copy{"b", "Ebb", {"Mara Lind"}};
+  const Book second{"c", "Flow", {"Mara Lind"}}, other{"d", "Reefs", {"Ivo Brandt"}};
+  const std::vector<Scored> candidates = {{&first, 1}, {&copy, 0.9}, {&second, 0.8}, {&other, 0.1}};
+  EXPECT_EQ(choose_diverse(candidates, 2, {.fill = true}), (std::vector<size_t>{0, 3}));
+  EXPECT_EQ(choose_diverse(candidates, 4, {.fill = true}), (std::vector<size_t>{0, 3, 2}));
+}
+
 }  // namespace
 }  // namespace bookstore::suggestions

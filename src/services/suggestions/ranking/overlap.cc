@@ -5,36 +5,11 @@
 #include <span>
 #include <string_view>
 
-#include "absl/strings/ascii.h"
-#include "base/text/utf8.h"
-#include "catalogue/search/text_match.h"
-#include "embedding/tokenizer/unicode.h"
-
 namespace bookstore::suggestions {
 namespace {
 
+using catalogue::folded_words;
 using Words = std::vector<std::string>;
-
-// kEditions lists the words that denote an edition. kEditionModifiers lists the words that qualify
-// them, as in "Deluxe Edition", "50th Anniversary Edition" or "A Novel".
-constexpr std::array<std::string_view, 14> kEditions = {
-    "audiobook", "ausgabe", "auflage",  "ebook",     "ed",        "edicion",   "edition",
-    "edizione",  "edn",     "hardback", "hardcover", "paperback", "softcover", "taschenbuch"};
-constexpr std::array<std::string_view, 36> kEditionModifiers = {
-    "a",        "abridged",      "and",        "anniversary", "annotated",  "classic",
-    "classics", "collector",     "collectors", "complete",    "critical",   "deluxe",
-    "expanded", "film",          "gift",       "illustrated", "illustree",  "ilustrada",
-    "in",       "international", "kindle",     "large",       "limited",    "movie",
-    "new",      "novel",         "pocket",     "print",       "revised",    "roman",
-    "s",        "special",       "the",        "tie",         "unabridged", "updated"};
-// These denote an edition at the start of a title, as in "The Annotated Hobbit".
-constexpr std::array<std::string_view, 4> kEditionPrefixes = {"annotated", "essential",
-                                                              "illustrated", "ultimate"};
-constexpr std::array<std::string_view, 21> kArticles = {
-    "a",   "an", "das", "de", "der", "die", "een", "ein", "eine", "el", "gli",
-    "het", "i",  "il",  "l",  "la",  "las", "le",  "les", "los",  "the"};
-constexpr std::array<std::string_view, 12> kVolumes = {
-    "band", "bd", "book", "buch", "livre", "no", "part", "teil", "tome", "vol", "volume", "tomo"};
 
 // A word of kSets denotes a set anywhere in a title, and so does "set" after a word of kSetKinds. A
 // word of kCycles does so only at the end of the main title or after "complete", because single
@@ -58,119 +33,6 @@ constexpr std::array<std::string_view, 9> kGuides = {"book",         "cookbook",
 template <size_t kSize>
 bool is_one_of(const std::array<std::string_view, kSize>& words, const std::string& word) {
   return std::find(words.begin(), words.end(), word) != words.end();
-}
-
-bool is_edition_word(const std::string& word) {
-  return is_one_of(kEditions, word);
-}
-
-bool begins_with_digit(const std::string& word) {
-  return word[0] >= '0' && word[0] <= '9';
-}
-
-// True for "50th" but not for "50".
-bool is_ordinal(const std::string& word) {
-  return begins_with_digit(word) && (word.back() < '0' || word.back() > '9');
-}
-
-bool is_edition_modifier(const std::string& word) {
-  return is_one_of(kEditionModifiers, word) || is_ordinal(word);
-}
-
-bool has_volume_marker(const Words& words) {
-  return std::any_of(words.begin(), words.end(), [](const std::string& word) {
-    return is_one_of(kVolumes, word) || (begins_with_digit(word) && !is_ordinal(word));
-  });
-}
-
-std::u32string fold(std::string_view text) {
-  // Most titles are ASCII and need no table lookups.
-  if (std::ranges::all_of(
-          text, [](char c) { return absl::ascii_isascii(static_cast<unsigned char>(c)); })) {
-    std::u32string lower(text.size(), 0);
-    std::ranges::transform(text, lower.begin(), [](char c) {
-      return static_cast<char32_t>(absl::ascii_tolower(static_cast<unsigned char>(c)));
-    });
-    return lower;
-  }
-  std::u32string folded = base::utf8::decode(text);
-  embedding::decompose(folded);
-  std::erase_if(folded, embedding::is_accent);
-  for (char32_t& c : folded) c = embedding::lower_case(c);
-  return folded;
-}
-
-Words split_words(std::u32string_view text) {
-  Words words;
-  bool inside = false;
-  for (const char32_t c : text) {
-    const bool between = embedding::is_space(c) || embedding::is_punctuation(c);
-    if (c == U'&' || c == U'/') words.emplace_back("and");
-    if (between && c != U'\'' && c != U'\u2019') inside = false;
-    if (between) continue;
-    if (!inside) words.emplace_back();
-    inside = true;
-    base::utf8::append(c, words.back());
-  }
-  return words;
-}
-
-// Removes a trailing edition word and the modifiers before it, as in "The Hobbit Illustrated
-// Edition". Clears `words` if it has no other words.
-void drop_edition(Words& words) {
-  if (std::all_of(words.begin(), words.end(), [](const std::string& word) {
-        return is_edition_word(word) || is_edition_modifier(word);
-      })) {
-    return words.clear();
-  }
-  if (!is_edition_word(words.back())) return;
-  words.pop_back();
-  while (!words.empty() && (is_edition_modifier(words.back()) || is_edition_word(words.back())))
-    words.pop_back();
-}
-
-// Omits an edition prefix and the edition before a volume number ("Berserk Deluxe Edition, Vol.
-// 1"), and spells out numbers.
-std::string key_of(std::span<const std::string> title) {
-  if (title.size() > 1 && is_one_of(kEditionPrefixes, title.front())) title = title.subspan(1);
-  size_t name_size = title.size();
-  const bool numbered = title.size() > 2 && begins_with_digit(title.back()) &&
-                        is_one_of(kVolumes, title[title.size() - 2]);
-  if (numbered) name_size -= 2;
-  while (numbered && name_size > 1 &&
-         (is_edition_word(title[name_size - 1]) || is_edition_modifier(title[name_size - 1])))
-    --name_size;
-  std::string key;
-  for (const std::string& word : title.first(name_size))
-    key.append(key.empty() ? "" : " ").append(word);
-  if (numbered) key.append(" ").append(title.back());
-  if (std::ranges::none_of(title, begins_with_digit)) return key;
-  const std::string spelled = catalogue::spell_numbers(key);
-  return spelled.empty() ? key : spelled;
-}
-
-// Returns the position and length of the first subtitle separator, or {text.size(), 0}.
-std::pair<size_t, size_t> find_subtitle(std::u32string_view text) {
-  std::pair<size_t, size_t> first = {text.size(), 0};
-  for (const std::u32string_view mark : {U":", U";", U" - ", U" \u2013 ", U" \u2014 ", U", or "}) {
-    const size_t at = text.find(mark);
-    if (at < first.first) first = {at, mark.size()};
-  }
-  return first;
-}
-
-// Removes bracketed text such as "(The Expanse, #2)" and "(Penguin Classics)". Keeps the contents
-// if they start with a volume word or number, as in "(Volume 2)".
-std::u32string without_brackets(std::u32string text) {
-  for (;;) {
-    const size_t open = text.find_first_of(U"([");
-    const size_t close = text.find_first_of(U")]", open);
-    if (open == std::u32string::npos || close == std::u32string::npos) return text;
-    const std::u32string inside = text.substr(open + 1, close - open - 1);
-    const Words words = split_words(inside);
-    const bool volume = !words.empty() && has_volume_marker({words.front()});
-    text.replace(open, close - open + 1, volume ? U" " + inside : U"");
-  }
 }
 
 bool has_word(const Words& words, std::string_view word) {
@@ -208,6 +70,8 @@ Work::Contents contents_of(const Work& work, const Words& words) {
         work.title, [](const std::string& word) { return is_one_of(kGuides, word); });
     if (!is_guide) return one_volume ? Work::Contents::kNamed : Work::Contents::kOpen;
   }
+  if (work.title.size() > 1 && (work.title[0] == "essential" || work.title[0] == "ultimate"))
+    return Work::Contents::kNamed;
   return has_word(work.title, "and") ? Work::Contents::kJoined : Work::Contents::kOneWork;
 }
 
@@ -221,7 +85,7 @@ bool joins(const Words& joined, const Words& title) {
     at = std::search(at, joined.end(), title.begin(), title.end());
     if (at == joined.end()) break;
     auto begin = at;
-    if (begin != joined.begin() && is_one_of(kArticles, *(begin - 1))) --begin;
+    if (begin != joined.begin() && catalogue::is_article(*(begin - 1))) --begin;
     const auto end = at + std::ssize(title);
     if ((begin == joined.begin() || *(begin - 1) == "and") &&
         (end == joined.end() || *end == "and"))
@@ -281,34 +145,10 @@ std::optional<bool> volumes_overlap(const Work& a, const Work& b) {
   return overlap;
 }
 
-bool is_edition_of(const Work& a, const Work& b) {
-  return a.key == b.key &&
-         (a.subtitle == b.subtitle || (a.subtitle.empty() && !has_volume_marker(b.subtitle)) ||
-          (b.subtitle.empty() && !has_volume_marker(a.subtitle)));
-}
-
 }  // namespace
 
-std::vector<std::string> folded_words(std::string_view text) {
-  return split_words(fold(text));
-}
-
 Work work_of(const Book& book) {
-  const std::u32string folded = fold(book.title);
-  const std::u32string text = without_brackets(folded);
-  const auto [end, mark] = find_subtitle(text);
-  Work work;
-  work.title = split_words(std::u32string_view(text).substr(0, end));
-  work.subtitle = split_words(std::u32string_view(text).substr(end + mark));
-  if (work.subtitle.empty()) work.subtitle = folded_words(book.subtitle);
-  work.isbn13 = book.isbn13;
-  const Words whole = work.title;
-  drop_edition(work.title);
-  if (work.title.empty()) work.title = whole;
-  if (work.title.size() > 1 && is_one_of(kArticles, work.title.front()))
-    work.title.erase(work.title.begin());
-  work.key = key_of(work.title);
-  if (!work.subtitle.empty()) drop_edition(work.subtitle);
+  Work work{catalogue::parse_title(book.title, book.subtitle), book.work_id};
   for (const std::string& author : book.authors) {
     const Words names = folded_words(author);
     if (work.first_author.empty() && !is_placeholder_author(author)) work.first_author = names;
@@ -317,12 +157,12 @@ Work work_of(const Book& book) {
   }
   std::ranges::sort(work.first_author);
   work.position = series_position(book);
-  work.contents = contents_of(work, split_words(folded));
+  work.contents = contents_of(work, folded_words(book.title));
   return work;
 }
 
 bool overlaps(const Work& a, const Work& b) {
-  if (!a.isbn13.empty() && a.isbn13 == b.isbn13) return true;
+  if (!a.id.empty() && a.id == b.id) return true;
   if (a.title.empty() || b.title.empty()) return false;
   const bool has_set = std::max(a.contents, b.contents) >= Work::Contents::kNamed;
   if (std::max(a.contents, b.contents) == Work::Contents::kOneWork && a.key != b.key) return false;
@@ -334,7 +174,7 @@ bool overlaps(const Work& a, const Work& b) {
   // Equal numbers do not decide between two single books, which may be the halves of one volume.
   if (const auto overlap = volumes_overlap(a, b); overlap && (has_set || !*overlap))
     return *overlap;
-  return is_edition_of(a, b) || includes(a, b) || includes(b, a);
+  return may_be_one_title(a, b) || includes(a, b) || includes(b, a);
 }
 
 }  // namespace bookstore::suggestions

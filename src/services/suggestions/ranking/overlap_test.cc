@@ -113,9 +113,9 @@ TEST(Edition, HandlesMalformedAndNonLatinTitles) {
   EXPECT_TRUE(same("三体", "三体 (Deluxe Edition)"));
 }
 
-TEST(Edition, OffersOfOneIsbnAreSameWorkWhateverTheirTitles) {
-  const Work fresh = work_of({.title = "Tides", .isbn13 = "9780306406157"});
-  EXPECT_TRUE(overlaps(fresh, work_of({.title = "Signed copy", .isbn13 = "9780306406157"})));
+TEST(Edition, OffersOfOneWorkOverlapWhateverTheirTitles) {
+  const Work fresh = work_of({.title = "Tides", .work_id = "tides"});
+  EXPECT_TRUE(overlaps(fresh, work_of({.title = "Signed copy", .work_id = "tides"})));
   EXPECT_FALSE(overlaps(fresh, work_of({.title = "Signed copy"})));
 }
 

@@ -110,7 +110,7 @@ std::vector<size_t> choose_suitable(const std::vector<Scored>& scored,
                                     const std::vector<Anchor>& anchors, bool has_cart,
                                     size_t limit) {
   std::optional<bool> bought_mature;  // Computed on first use, because classification is costly.
-  return choose_diverse(scored, limit, {}, [&](const Book& book) {
+  return choose_diverse(scored, limit, {.fill = has_cart}, [&](const Book& book) {
     if (has_cart || !is_mature(book)) return true;
     if (!bought_mature) bought_mature = std::ranges::any_of(anchors, is_mature, &Anchor::book);
     return *bought_mature;

@@ -1,11 +1,9 @@
 #include "suggestions/ranking/series.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 
@@ -13,9 +11,6 @@ namespace bookstore::suggestions {
 namespace {
 
 using Tokens = std::vector<absl::string_view>;
-
-constexpr std::array<absl::string_view, 7> kPlaceholderNames = {
-    "anonymous", "unknown", "unknown author", "various", "various authors", "anon", "n/a"};
 
 }  // namespace
 
@@ -73,12 +68,6 @@ bool same_series(const SeriesPosition& a, const SeriesPosition& b, bool author_s
 
 bool same_series(const Book& a, const Book& b) {
   return same_series(series_position(a), series_position(b), share_author(a, b));
-}
-
-bool is_placeholder_author(std::string_view name) {
-  return std::ranges::any_of(kPlaceholderNames, [&](absl::string_view placeholder) {
-    return absl::EqualsIgnoreCase({name.data(), name.size()}, placeholder);
-  });
 }
 
 bool same_name(std::string_view a, std::string_view b) {

@@ -6,11 +6,13 @@
 #include <vector>
 
 #include "catalogue/series.h"
+#include "catalogue/work.h"
 #include "suggestions/book.h"
 
 // Reads the series of a book from its series field or its title. All functions are pure.
 namespace bookstore::suggestions {
 
+using catalogue::is_placeholder_author;
 using catalogue::SeriesEntry;
 using catalogue::Volumes;
 
@@ -40,9 +42,6 @@ bool is_next_volume(const Book& book, const Book& other);
 bool same_series(const Book& a, const Book& b);
 // The same for titles that have been parsed already.
 bool same_series(const SeriesPosition& a, const SeriesPosition& b, bool author_shared);
-
-// Returns true for names such as "Anonymous" and "Various", which do not identify an author.
-bool is_placeholder_author(std::string_view name);
 
 // Compares two names, ignoring spaces after a full stop: "J.K. Rowling" is "J. K. Rowling".
 bool same_name(std::string_view a, std::string_view b);

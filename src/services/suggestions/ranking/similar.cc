@@ -224,7 +224,7 @@ std::vector<Suggestion> rank_similar(const Book& book, const std::vector<Candida
     scored.push_back({&one.candidate->book, one.score});
     if (one.distance) scored.back().after = std::exchange(previous_volume, scored.size() - 1);
   }
-  std::vector<size_t> chosen = choose_diverse(scored, limit, {});
+  std::vector<size_t> chosen = choose_diverse(scored, limit, {.fill = true});
   std::ranges::sort(chosen);  // Restores score order after the diversity selection.
   std::vector<Suggestion> suggestions;
   for (const size_t index : chosen) {

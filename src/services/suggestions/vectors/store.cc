@@ -31,7 +31,7 @@ constexpr postgres::Statement kPgvector{
 
 constexpr postgres::Statement kPending{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.isbn13, b.subtitle, b.series, b.volume, b.description, b.revision, "
+    " b.work_id, b.subtitle, b.series, b.volume, b.description, b.revision, "
     " coalesce(e.text_hash, '') AS stored_hash "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
@@ -114,7 +114,7 @@ constexpr postgres::Statement kMostVectors{
 
 constexpr postgres::Statement kAnchors{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.isbn13, b.subtitle, b.series, b.volume, e.book_id IS NOT NULL AS indexed, "
+    " b.work_id, b.subtitle, b.series, b.volume, e.book_id IS NOT NULL AS indexed, "
     " octet_length(b.description) AS description_bytes "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
@@ -140,7 +140,7 @@ std::string neighbour_sql(const std::string& model_revision, const char* distanc
       revision, " AND s.free > 0 AND e.book_id <> ALL($2::text[]) ORDER BY ", distance,
       " LIMIT $3) n) "
       "SELECT b.book_id, b.title, b.authors, b.subjects, "
-      " b.isbn13, b.subtitle, b.series, b.volume, s.free, "
+      " b.work_id, b.subtitle, b.series, b.volume, s.free, "
       " octet_length(b.description) AS description_bytes, "
       // Both arrays are in the order of the materialised rows.
       " ARRAY(SELECT book_id FROM anchor) AS anchor_ids, "
@@ -189,7 +189,7 @@ std::optional<Version> parse_version(const std::string& text) {
 Book read_book(const postgres::Row& row) {
   auto book = postgres::as<Book>(row);
   book.id = row.text("book_id");
-  book.isbn13 = row.raw("isbn13");
+  book.work_id = row.raw("work_id");
   return book;
 }
 

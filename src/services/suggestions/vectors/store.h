@@ -19,7 +19,7 @@
 
 namespace bookstore::suggestions {
 
-// Reads the columns book_id, title, authors, subjects, isbn13, subtitle, series and volume. The
+// Reads the columns book_id, title, authors, subjects, work_id, subtitle, series and volume. The
 // description stays empty.
 Book read_book(const postgres::Row& row);
 

@@ -6,6 +6,10 @@ bookstore_library(NAME catalogue_core LAYER 1
   DEPS base i18n ids money
   EXTERNAL absl iconv)
 
+bookstore_library(NAME catalogue_work LAYER 2 PROFILE cpu_bound HDRS work.h SRCS work.cc
+  DEPS base catalogue_core embedding_core
+  EXTERNAL absl)
+
 bookstore_library(NAME catalogue_onix LAYER 2
   HDRS onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/supply.h
   SRCS onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/supply.cc
@@ -30,18 +34,18 @@ bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_tables
   SRCS tables/bookseller_files_test.cc tables/columns_test.cc tables/layouts_test.cc tables/people_test.cc tables/row_test.cc)
 
 bookstore_library(NAME catalogue LAYER 3
-  HDRS book_edit.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
-  SRCS book_edit.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
-  DEPS base catalogue_core money postgres)
+  HDRS book_edit.h lists.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
+  SRCS book_edit.cc lists.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
+  DEPS base catalogue_core catalogue_work money postgres)
 
 bookstore_library(NAME catalogue_files LAYER 4
   HDRS files/export.h files/import_file.h
   SRCS files/export.cc files/import_file.cc
   DEPS base catalogue catalogue_core catalogue_onix catalogue_tables json postgres)
 
-bookstore_test(NAME catalogue_core_test LABELS fast pure DEPS catalogue_core EXTERNAL rapidcheck
+bookstore_test(NAME catalogue_core_test LABELS fast pure DEPS catalogue_core catalogue_work EXTERNAL rapidcheck
   SRCS search/browse_request_test.cc search/rank_fusion_test.cc isbn_test.cc import/book_row_test.cc import/book_validation_test.cc language_test.cc price_test.cc
-       import/text_encoding_test.cc search/text_match_test.cc search/series_match_test.cc search/trade_numbers_test.cc)
+       import/text_encoding_test.cc search/text_match_test.cc search/series_match_test.cc search/trade_numbers_test.cc work_test.cc)
 bookstore_test(NAME catalogue_test LABELS fast database DEPS catalogue inventory postgres_test_database
   SRCS search/facet_counts_test.cc search/keyword_search_test.cc store_test.cc trade_fields_test.cc)
 bookstore_test(NAME catalogue_files_test LABELS fast database

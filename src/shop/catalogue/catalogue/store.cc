@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <set>
 #include <sstream>
-#include <tuple>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/check.h"
 #include "base/status.h"
 #include "catalogue/book_names.h"
-#include "catalogue/search/filter_sql.h"
+#include "catalogue/work.h"
 #include "postgres/decode.h"
 
 namespace bookstore::catalogue {
@@ -18,7 +18,7 @@ BOOST_DESCRIBE_STRUCT(Book, (),
                       (id, isbn13, title, authors, year, language, subjects, description, price,
                        initial_stock, subtitle, publisher, series, volume, other_titles,
                        publication_date, condition_note, barcodes))
-BOOST_DESCRIBE_STRUCT(ListedBook, (), (book, revision))
+BOOST_DESCRIBE_STRUCT(ListedBook, (), (book, revision, sort_title, work_id))
 
 namespace {
 
@@ -28,76 +28,7 @@ constexpr char kBookColumns[] = R"(
   b.contributor_roles, b.publisher, b.binding, b.series, b.volume, b.other_titles,
   b.publication_date, b.availability, b.condition, b.condition_note, b.barcodes,
   (SELECT c.name || ' ' || c.width || ' ' || c.height FROM catalogue.cover c
-   WHERE c.book_id = b.book_id) AS cover )";
-
-// Pagination statements for one sort order. They sort by `column` and break ties by title and id.
-// An index provides the first key, and few books share a price or year.
-struct PageStatements {
-  FilteredStatement by_offset;  // $1: limit, $2: offset.
-  FilteredStatement by_cursor;  // $1: limit, $2: id of the last book of the previous page.
-
-  // `column` is empty when sorting by title only.
-  PageStatements(const std::string& column, bool descending)
-      : by_offset(absl::StrCat("SELECT ", kBookColumns) +
-                      "FROM catalogue.book b WHERE true FILTERS ORDER BY " +
-                      order(column, descending) + " LIMIT $1 OFFSET $2",
-                  "b", 3),
-        by_cursor(absl::StrCat("SELECT ", kBookColumns) +
-                      "FROM catalogue.book b, (SELECT * FROM catalogue.book WHERE book_id = $2) "
-                      "last WHERE " +
-                      keyset_condition(column, descending) + " FILTERS ORDER BY " +
-                      order(column, descending) + " LIMIT $1",
-                  "b", 3) {}
-
- private:
-  // Returns the sort expression for `table`. Books without a year sort last in both directions.
-  static std::string value(const std::string& table, const std::string& column, bool descending) {
-    if (column == "volume") return "catalogue.volume_order(" + table + ".volume)";
-    if (column != "year") return table + "." + column;
-    return "coalesce(" + table + ".year, " + (descending ? "-9999)" : "9999)");
-  }
-  static std::string title_key(const std::string& table) {
-    return table + ".title COLLATE \"C\", " + table + ".book_id COLLATE \"C\"";
-  }
-  static std::string order(const std::string& column, bool descending) {
-    if (!column.empty())
-      return value("b", column, descending) + (descending ? " DESC, " : ", ") + title_key("b");
-    return descending ? "b.title COLLATE \"C\" DESC, b.book_id COLLATE \"C\" DESC" : title_key("b");
-  }
-  static std::string keyset_condition(const std::string& column, bool descending) {
-    const std::string comparison = descending ? " < " : " > ";
-    if (column.empty())
-      return "(" + title_key("b") + ")" + comparison + "(" + title_key("last") + ")";
-    const std::string row_value = value("b", column, descending),
-                      cursor_value = value("last", column, descending);
-    return row_value + (descending ? " <= " : " >= ") + cursor_value + " AND (" + row_value +
-           comparison + cursor_value + " OR (" + title_key("b") + ") > (" + title_key("last") +
-           "))";
-  }
-};
-
-const PageStatements& page_statements(const BrowseRequest& request) {
-  static const PageStatements title("", false), title_descending("", true),
-      price("price_minor", false), price_descending("price_minor", true), year("year", false),
-      year_descending("year", true), volume("volume", false);
-  switch (request.sort) {
-    case Sort::kTitleDescending:
-      return title_descending;
-    case Sort::kPrice:
-      return price;
-    case Sort::kPriceDescending:
-      return price_descending;
-    case Sort::kYear:
-      return year;
-    case Sort::kYearDescending:
-      return year_descending;
-    case Sort::kDefault:
-      return request.filters.series ? volume : title;
-    case Sort::kTitle:
-      break;
-  }
-  return title;
-}
+   WHERE c.book_id = b.book_id) AS cover, b.sort_title, coalesce(b.work_id, '') AS work_id )";
 
 constexpr postgres::JoinedStatement kGet{"SELECT ", kBookColumns,
                                          "FROM catalogue.book b WHERE b.book_id = ANY($1::text[])"};
@@ -107,11 +38,15 @@ constexpr postgres::JoinedStatement kFindForImport{
     "FROM catalogue.book b WHERE b.book_id = ANY($1::text[]) OR b.isbn13 = ANY($2::text[]) "
     "ORDER BY b.book_id COLLATE \"C\""};
 
+// Many copies of one format do not displace the other formats.
 constexpr postgres::JoinedStatement kOtherOffers{
     "SELECT ", kBookColumns,
     "FROM catalogue.book b LEFT JOIN inventory.published_stock s USING (book_id) "
-    "WHERE b.isbn13 = $1 AND b.book_id <> $2 "
-    "ORDER BY coalesce(s.free, 0) <= 0, b.price_minor, b.book_id COLLATE \"C\" LIMIT $3"};
+    "WHERE b.work_id = $1 AND b.book_id <> $2 "
+    "ORDER BY coalesce(s.free, 0) <= 0, "
+    " row_number() OVER (PARTITION BY b.condition = 'new', b.binding "
+    "  ORDER BY coalesce(s.free, 0) <= 0, b.price_minor) > $3::bigint / 2, "
+    " b.price_minor, b.book_id COLLATE \"C\" LIMIT $3"};
 
 constexpr postgres::Statement kPrices{
     "SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, b.binding, s.free "
@@ -141,6 +76,8 @@ struct WrittenColumn {
 };
 // clang-format off
 constexpr WrittenColumn kWrittenColumns[] = {
+    {"work_keys", "bigint[]",
+     [](const Book& book) -> Cell { return "{" + absl::StrJoin(work_keys(book), ",") + "}"; }},
     {"isbn13", "text", [](const Book& book) -> Cell { return book.isbn13; }},
     {"title", "text", [](const Book& book) -> Cell { return book.title; }},
     {"authors", "text[]",
@@ -199,7 +136,7 @@ std::string upsert_sql() {
          stored.substr(2) + ") IS NOT DISTINCT FROM (" + made.substr(2) +
          ")) ON CONFLICT (book_id) DO UPDATE SET " + excluded +
          "revision = excluded.revision, updated_at = now() "
-         "RETURNING (b.xmax = 0) AS inserted, b.revision";
+         "RETURNING (b.xmax = 0) AS inserted, b.book_id, b.revision";
 }
 
 std::vector<postgres::Param> upsert_params(std::span<const Book> books) {
@@ -256,6 +193,40 @@ Book book_in_row(const postgres::Row& row) {
   return Store::read_book(row).book;
 }
 
+// Returns the books $1, those that share a work key with them, and all other offers of their works.
+constexpr postgres::JoinedStatement kAffectedBooks{
+    "WITH linked AS (SELECT book_id, work_id FROM catalogue.book WHERE book_id = ANY($1::text[]) "
+    " OR work_keys && ARRAY(SELECT unnest(work_keys) FROM catalogue.book WHERE book_id = ANY($1))) "
+    "SELECT ",
+    kBookColumns,
+    "FROM catalogue.book b WHERE b.book_id = ANY(ARRAY(SELECT book_id FROM linked)) "
+    " OR b.work_id = ANY($1 || ARRAY(SELECT DISTINCT work_id FROM linked))"};
+
+constexpr postgres::Statement kSetWorks{
+    "UPDATE catalogue.book SET work_id = nullif(($2::text[])[array_position($1::text[], book_id)], "
+    "'') "
+    "WHERE book_id = ANY($1::text[])"};
+
+// Joins and splits the works that a change of these books affects.
+absl::Status regroup_works(postgres::Transaction& transaction,
+                           const std::vector<std::string>& book_ids) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kAffectedBooks, {book_ids}));
+  std::vector<Book> books;
+  std::vector<std::string> before, moved, moved_to;
+  for (ListedBook& listed : postgres::undamaged(rows, Store::read_book)) {
+    books.push_back(std::move(listed.book));
+    before.push_back(std::move(listed.work_id));
+  }
+  const std::vector<std::string> after = group_works(books);
+  for (size_t i = 0; i < books.size(); ++i) {
+    if (after[i] == before[i]) continue;
+    moved.push_back(books[i].id);
+    moved_to.push_back(after[i]);
+  }
+  return moved.empty() ? absl::OkStatus()
+                       : transaction.query(kSetWorks, {moved, moved_to}).status();
+}
+
 }  // namespace
 
 std::string_view Store::read_columns() {
@@ -274,55 +245,6 @@ ListedBook Store::read_book(const postgres::Row& row) {
   return listed;
 }
 
-void sort_books(std::vector<ListedBook>& books, Sort sort) {
-  if (sort == Sort::kDefault) return;
-  const auto leading_key = [&](const Book& book) -> int64_t {
-    if (sort == Sort::kPrice) return book.price.minor;
-    if (sort == Sort::kPriceDescending) return -book.price.minor;
-    if (sort == Sort::kYear) return book.year.value_or(9999);
-    return sort == Sort::kYearDescending ? -book.year.value_or(-9999) : 0;
-  };
-  const auto sort_key = [&](const ListedBook& listed) {
-    return std::tuple<int64_t, std::string_view, std::string_view>(
-        leading_key(listed.book), listed.book.title, listed.book.id);
-  };
-  std::sort(books.begin(), books.end(), [&](const ListedBook& a, const ListedBook& b) {
-    return sort == Sort::kTitleDescending ? sort_key(b) < sort_key(a) : sort_key(a) < sort_key(b);
-  });
-}
-
-absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline deadline) {
-  const size_t limit = request.limit;
-  const std::string& cursor = request.cursor;
-  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageSizeMax && request.page >= 1,
-                  "limit or page out of range; limit ", limit);
-  // Fetches one extra row to detect whether there is a next page.
-  std::vector<postgres::Param> params = {static_cast<int64_t>(limit + 1)};
-  if (cursor.empty()) {
-    params.emplace_back(static_cast<int64_t>((request.page - 1) * limit));
-  } else {
-    params.emplace_back(cursor);
-  }
-  FilteredStatement::add_params(request.filters, params);
-  const PageStatements& statements = page_statements(request);
-  const FilteredStatement& statement = cursor.empty() ? statements.by_offset : statements.by_cursor;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool_.query(statement(request.filters), std::move(params), deadline));
-  if (!cursor.empty() && rows.empty()) {
-    // An empty page is valid because the remaining books may have sold out or been deleted. The
-    // cursor is invalid only if its book does not exist.
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto last, pool_.query(kGet, {std::vector{cursor}}, deadline));
-    if (last.empty()) return absl::InvalidArgumentError("unknown cursor");
-  }
-  Page page{.books = postgres::undamaged(rows, read_book)};
-  if (rows.rows() <= limit) return page;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto ids,
-                             postgres::all<std::string>(rows));  // Also of the damaged books.
-  std::erase_if(page.books, [&](const ListedBook& listed) { return listed.book.id == ids[limit]; });
-  page.next_cursor = ids[limit - 1];
-  return page;
-}
-
 absl::StatusOr<ListedBook> Store::get(const std::string& book_id, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       auto books, postgres::all(pool_.query(kGet, {std::vector{book_id}}, deadline), read_book));
@@ -336,11 +258,12 @@ absl::StatusOr<std::vector<ListedBook>> Store::get_all(const std::vector<std::st
   return postgres::undamaged(rows, read_book);
 }
 
-absl::StatusOr<std::vector<Book>> Store::other_offers(const Book& book, base::Deadline deadline) {
-  if (!book.isbn13) return std::vector<Book>();
+absl::StatusOr<std::vector<Book>> Store::other_offers(const ListedBook& listed,
+                                                      base::Deadline deadline) {
+  if (listed.work_id.empty()) return std::vector<Book>();
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
-      pool_.query(kOtherOffers, {*book.isbn13, book.id, kOtherOffersMax}, deadline));
+      pool_.query(kOtherOffers, {listed.work_id, listed.book.id, kOtherOffersMax}, deadline));
   return postgres::undamaged(rows, book_in_row);
 }
 
@@ -375,12 +298,15 @@ absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query({sql}, upsert_params(books)));
   UpsertReport report;
   int64_t revision_max = 0;
+  std::vector<std::string> written;
   BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     ++(row.boolean("inserted") ? report.inserted : report.changed);
+    written.push_back(row.text("book_id"));
     revision_max = std::max(revision_max, row.int64("revision"));
   }));
   report.unchanged = static_cast<int64_t>(books.size()) - report.inserted - report.changed;
   if (revision_max > 0) {
+    BOOKSTORE_RETURN_IF_ERROR(regroup_works(transaction, written));
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kNotify, {std::to_string(revision_max)}).status());
   }
   return report;

@@ -11,7 +11,6 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "catalogue/book.h"
-#include "catalogue/search/browse_request.h"
 #include "money/money.h"
 #include "postgres/pool.h"
 
@@ -20,15 +19,9 @@ namespace bookstore::catalogue {
 struct ListedBook {
   Book book;
   int64_t revision = 0;  // Increases whenever the book changes; used as the ETag.
+  std::string sort_title = {};
+  std::string work_id = {};  // Empty for the only offer of its work (work.h).
 };
-
-struct Page {
-  std::vector<ListedBook> books;
-  std::string next_cursor;  // Empty on the last page.
-};
-
-// Sorts `books` in the same order as Store::list(). Sort::kDefault leaves the order unchanged.
-void sort_books(std::vector<ListedBook>& books, Sort sort);
 
 // The data of a book that checkout needs for pricing.
 struct Price {
@@ -56,19 +49,14 @@ class Store {
  public:
   explicit Store(postgres::Pool& pool) : pool_(pool) {}
 
-  // Returns one page of the books that match `request.filters`, sorted by `request.sort`. Ignores
-  // `request.query`. With a series filter, the default order is by volume. A page past the end is
-  // empty. Returns InvalidArgument if the cursor is not the id of an existing book. CHECKs that the
-  // limit is 1 to kPageSizeMax and the page at least 1.
-  absl::StatusOr<Page> list(const BrowseRequest& request, base::Deadline deadline);
   // Returns the book, or NotFound.
   absl::StatusOr<ListedBook> get(const std::string& book_id, base::Deadline deadline);
   // Returns the books in unspecified order, omitting unknown ids.
   absl::StatusOr<std::vector<ListedBook>> get_all(const std::vector<std::string>& book_ids,
                                                   base::Deadline deadline);
-  // Returns up to kOtherOffersMax other books with the ISBN of `book`: those in stock first, then
+  // Returns up to kOtherOffersMax other offers of the work of `listed`: those in stock first, then
   // by price.
-  absl::StatusOr<std::vector<Book>> other_offers(const Book& book, base::Deadline deadline);
+  absl::StatusOr<std::vector<Book>> other_offers(const ListedBook& listed, base::Deadline deadline);
   // Returns the SELECT list that read_book() parses. The alias of catalogue.book must be `b`.
   static std::string_view read_columns();
   static ListedBook read_book(const postgres::Row& row);

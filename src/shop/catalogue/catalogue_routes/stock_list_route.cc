@@ -69,7 +69,7 @@ std::string stock_list_sql(std::string_view sort, bool searched, bool filters_st
   const std::string key = sort.ends_with("price")       ? "price_minor"
                           : sort.ends_with("on_hand")   ? "on_hand"
                           : sort.ends_with("available") ? "available"
-                                                        : "title COLLATE \"C\"";
+                                                        : "sort_title";
   const bool is_indexed = key != "on_hand" && key != "available";
   // coalesce() rules out the key's index. If few books pass a stock filter, a hash join is several
   // times faster than a lookup for each book in the order of that index.

@@ -6,6 +6,9 @@
 #include <optional>
 #include <set>
 
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "base/bytes.h"
 #include "base/text/clean_text.h"
 #include "catalogue/book_names.h"
 #include "catalogue/import/book_validation.h"
@@ -30,6 +33,7 @@ constexpr std::pair<std::string_view, Sort> kSorts[] = {{"title", Sort::kTitle},
                                                         {"year", Sort::kYear},
                                                         {"-year", Sort::kYearDescending},
                                                         {"newest", Sort::kYearDescending},
+                                                        {"featured", Sort::kFeatured},
                                                         {"relevance", Sort::kDefault}};
 
 std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int64_t max) {
@@ -113,6 +117,11 @@ std::string read_in_stock(const std::string& text, BrowseRequest& request) {
   return text == "true" || text == "false" ? "" : "Must be true or false.";
 }
 
+std::string read_group(const std::string& text, BrowseRequest& request) {
+  request.filters.by_work = true;
+  return text == "work" ? "" : "Must be work.";
+}
+
 std::string read_limit(const std::string& text, BrowseRequest& request) {
   const auto limit = read_whole_number(text, 1, kPageSizeMax);
   request.limit = static_cast<size_t>(limit.value_or(0));
@@ -131,7 +140,7 @@ std::string read_sort(const std::string& text, BrowseRequest& request) {
     request.sort = sort;
     return "";
   }
-  return "Must be title, -title, price, -price, year, -year, newest or relevance.";
+  return "Must be title, -title, price, -price, year, -year, newest, featured or relevance.";
 }
 
 std::string read_cursor(const std::string& text, BrowseRequest& request) {
@@ -153,6 +162,7 @@ constexpr Parameter kParameters[] = {
     {"author", read_author},
     {"max_price", read_max_price},
     {"in_stock", read_in_stock},
+    {"group", read_group},
     {"sort", read_sort},
     {"limit", read_limit},
     {"page", read_page},
@@ -179,7 +189,24 @@ std::variant<BrowseRequest, BadParameter> read_browse_request(
   }
   if (seen.contains("page") && seen.contains("cursor"))
     return BadParameter{"page", "Must not be combined with cursor."};
+  if (!request.query.empty() && request.sort == Sort::kFeatured) request.sort = Sort::kDefault;
   return request;
+}
+
+std::vector<std::string> quoted_phrases(const std::string& query) {
+  const char* const mark = "\"";
+  const std::vector<std::string> parts = absl::StrSplit(
+      absl::StrReplaceAll(query, {{"“", mark}, {"”", mark}, {"„", mark}, {"«", mark}, {"»", mark}}),
+      mark);
+  std::vector<std::string> phrases;
+  for (size_t i = 1; i + 1 < parts.size(); i += 2)
+    if (parts[i].find_first_not_of(' ') != std::string::npos) phrases.push_back(parts[i]);
+  return phrases;
+}
+
+std::string request_key(BrowseRequest request) {
+  request.limit = 0;
+  return browse_parameters(request, [](std::string_view value) { return base::to_hex(value); });
 }
 
 std::string_view to_string(SearchMode mode) {
@@ -218,6 +245,7 @@ std::string browse_parameters(const BrowseRequest& request,
   if (filters.availability) add("supplier_availability", name_of(*filters.availability));
   if (filters.price_minor_max) add("max_price", std::to_string(*filters.price_minor_max));
   if (filters.in_stock) add("in_stock", "true");
+  if (filters.by_work) add("group", "work");
   if (request.sort != Sort::kDefault) add("sort", to_string(request.sort));
   add("limit", std::to_string(request.limit));
   return text;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "catalogue/book.h"
 
@@ -27,8 +28,11 @@ struct Filters {
   std::optional<std::string> publisher = std::nullopt;  // Ignores case and accents.
   std::optional<std::string> series = std::nullopt;     // Ignores case and accents.
   std::optional<Availability> availability = std::nullopt;
+  // Omits sold used copies. Lists and counts then have one entry per work (work.h).
+  bool by_work = false;
+  std::vector<std::string> phrases = {};  // Set by KeywordSearch; each must occur in one field.
 
-  bool any() const { return *this != Filters{}; }
+  bool any() const { return *this != Filters{.by_work = by_work}; }
   friend bool operator==(const Filters&, const Filters&) = default;
 };
 
@@ -48,7 +52,8 @@ enum class Sort {
   kPrice,
   kPriceDescending,
   kYear,
-  kYearDescending
+  kYearDescending,
+  kFeatured  // Available books first, each part newest first. Only without a query.
 };
 
 // A validated request to list or search the catalogue (GET /v1/books).
@@ -75,6 +80,12 @@ std::variant<BrowseRequest, BadParameter> read_browse_request(
     std::span<const std::pair<std::string, std::string>> parameters);
 
 std::string_view to_string(SearchMode mode);
+
+// Returns the parts of `query` between pairs of quotation marks.
+std::vector<std::string> quoted_phrases(const std::string& query);
+
+// Returns a text that is equal only for requests with the same results, whatever the page.
+std::string request_key(BrowseRequest request);
 
 // Formats `request` as a URL query string without page and cursor, e.g. "q=dune&limit=5", for
 // pagination links. `encode` percent-encodes a value.

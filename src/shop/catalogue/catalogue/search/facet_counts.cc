@@ -1,189 +1,180 @@
 #include "catalogue/search/facet_counts.h"
 
-#include <algorithm>
-#include <array>
+#include <cmath>
 #include <functional>
-#include <map>
+#include <limits>
 
 #include "absl/strings/str_cat.h"
-#include "base/bytes.h"
 #include "base/status.h"
-#include "catalogue/book_names.h"
 #include "catalogue/search/filter_sql.h"
 #include "postgres/decode.h"
 
 namespace bookstore::catalogue {
 namespace {
 
-// Upper bounds of the price facet in minor units. They are the same for every currency.
-constexpr std::array<int64_t, 3> kPriceSteps = {1'000, 1'500, 2'500};
-
 constexpr base::DurationMs kFreshMs = 10'000;
-constexpr base::DurationMs kForegroundTimeoutMs =
-    300;  // Short because a page can be served without counts.
+constexpr base::DurationMs kForegroundTimeoutMs = 300;  // A page can be served without counts.
 constexpr base::DurationMs kBackgroundTimeoutMs = 20'000;
+constexpr int kPausePerRefreshTime = 10;  // Background counting uses under a tenth of a core.
 
-// One statement per facet. `condition` restricts the books; filter parameters start at $`first`.
-struct CountStatements {
-  CountStatements(const std::string& condition, int first)
-      : total("SELECT count(*) AS books FROM catalogue.book b WHERE " + condition + " FILTERS", "b",
-              first),
-        languages("SELECT b.language AS value, count(*) AS books FROM catalogue.book b WHERE " +
-                      condition + " FILTERS GROUP BY value" + order_by_count(),
-                  "b", first),
-        subjects(
-            "SELECT subject AS value, count(*) AS books FROM catalogue.book b, "
-            "unnest(b.subjects) subject WHERE " +
-                condition + " FILTERS GROUP BY value" + order_by_count(),
-            "b", first),
-        prices(
-            "SELECT " + price_columns() + " FROM catalogue.book b WHERE " + condition + " FILTERS",
-            "b", first),
-        forms("SELECT b.binding, b.condition, count(*) AS books FROM catalogue.book b WHERE " +
-                  condition + " FILTERS GROUP BY b.binding, b.condition",
-              "b", first) {}
+// A table is sampled from kSampledTableBytesMin, which is about 8,000 books with descriptions.
+constexpr double kSampleBytes = 4 << 20, kSampledTableBytesMin = 16 << 20;
+constexpr postgres::Statement kTableBytes{"SELECT pg_relation_size('catalogue.book') AS bytes"};
 
-  FilteredStatement total, languages, subjects, prices, forms;
-
- private:
-  static std::string order_by_count() {
-    return absl::StrCat(" ORDER BY books DESC, value LIMIT ", FacetCounter::kValuesMax);
-  }
-  static std::string price_columns() {
-    std::string columns;
-    for (const int64_t step : kPriceSteps) {
-      absl::StrAppend(&columns, columns.empty() ? "" : ", ",
-                      "count(*) FILTER (WHERE b.price_minor <= ", step, ") AS up_to_", step);
-    }
-    return columns;
-  }
-};
-
-// Returns a copy of `filters` modified by `modify`. Each facet is counted without its own filter.
-Filters modified(Filters filters, const std::function<void(Filters&)>& modify) {
-  modify(filters);
-  return filters;
+// Counts the values of all facets in one scan of the books that `selection` leaves. With $1, the
+// offers of a work count once. The price limits are the same for every currency.
+FilteredStatement tally_statement(const char* selection, int first_parameter) {
+  const std::string sql = absl::StrCat(R"(
+    WITH found AS MATERIALIZED (
+      SELECT CASE WHEN $1::boolean THEN work_id END AS work, language, subjects, binding,
+        CASE condition WHEN 'new' THEN 'new' ELSE 'used' END AS condition, price_minor,
+        AVAILABLE AS available
+      FROM catalogue.book b )",
+                                       selection, R"( FILTERS),
+    by_work (facet, value, work, offers) AS (
+      SELECT 'total', '', work, count(*) FROM found GROUP BY work UNION ALL
+      SELECT 'in_stock', '', work, count(*) FROM found WHERE available GROUP BY work UNION ALL
+      SELECT 'language', language, work, count(*) FROM found GROUP BY 2, 3 UNION ALL
+      SELECT 'subject', unnest(subjects), work, count(*) FROM found GROUP BY 2, 3 UNION ALL
+      SELECT 'binding', binding, work, count(*) FROM found GROUP BY 2, 3 UNION ALL
+      SELECT 'condition', condition, work, count(*) FROM found GROUP BY 2, 3 UNION ALL
+      SELECT 'price', step::text, work, count(*)
+      FROM found JOIN (VALUES (1000), (1500), (2500)) steps (step) ON price_minor <= step
+      GROUP BY step, work),
+    counted AS (
+      SELECT facet, value, sum(CASE WHEN work IS NULL THEN offers ELSE 1 END) AS books
+      FROM by_work WHERE value IS NOT NULL GROUP BY facet, value)
+    SELECT * FROM (
+      SELECT *, row_number() OVER (PARTITION BY facet ORDER BY books DESC, value) AS place
+      FROM counted) ranked
+    WHERE place <= )",
+                                       FacetCounter::kValuesMax, " ORDER BY place");
+  return {sql, "b", first_parameter};
 }
 
-FacetCounts::CountsByValue<std::string> by_descending_count(
-    const std::map<std::string, int64_t>& counts) {
-  FacetCounts::CountsByValue<std::string> sorted(counts.begin(), counts.end());
-  std::stable_sort(sorted.begin(), sorted.end(),
-                   [](const auto& a, const auto& b) { return a.second > b.second; });
-  return sorted;
-}
-
-// Derives the total and two facets from one scan. `rows` are the counts by binding and condition,
-// without the filters on those two.
-absl::Status count_forms(const postgres::Result& rows, const Filters& filters,
-                         FacetCounts& counts) {
-  std::map<std::string, int64_t> bindings, conditions;
-  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
-    const std::string binding = row.text("binding"), grade = row.text("condition");
-    const std::string condition = grade == "new" ? "new" : "used";
-    const bool has_binding = !filters.binding || name_of(*filters.binding) == binding;
-    const bool has_condition = !filters.condition || name_of(*filters.condition) == grade ||
-                               name_of(*filters.condition) == condition;
-    const int64_t books = row.int64("books");
-    if (has_condition && !binding.empty()) bindings[binding] += books;
-    if (has_binding) conditions[condition] += books;
-    if (has_binding && has_condition) counts.total += books;
-  }));
-  counts.bindings = by_descending_count(bindings);
-  counts.conditions = by_descending_count(conditions);
-  return absl::OkStatus();
-}
-
-absl::StatusOr<FacetCounts> count_with(postgres::Pool& pool, const CountStatements& statements,
-                                       const std::vector<postgres::Param>& leading_params,
-                                       const Filters& filters, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
-  postgres::Batch batch(*lease);
-  const auto add = [&](const FilteredStatement& statement, const Filters& set) {
-    std::vector<postgres::Param> params = leading_params;
-    FilteredStatement::add_params(set, params);
-    return batch.add(statement(set), std::move(params));
-  };
-  const size_t forms = add(statements.forms, modified(filters, [](Filters& set) {
-                             set.binding.reset();
-                             set.condition.reset();
-                           }));
-  const size_t languages =
-      add(statements.languages, modified(filters, [](Filters& set) { set.language.reset(); }));
-  const size_t subjects =
-      add(statements.subjects, modified(filters, [](Filters& set) { set.subject.reset(); }));
-  const size_t prices =
-      add(statements.prices, modified(filters, [](Filters& set) { set.price_minor_max.reset(); }));
-  const size_t in_stock =
-      add(statements.total, modified(filters, [](Filters& set) { set.in_stock = true; }));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  FacetCounts counts;
-  BOOKSTORE_RETURN_IF_ERROR(count_forms(results[forms], filters, counts));
-  BOOKSTORE_ASSIGN_OR_RETURN(counts.in_stock, postgres::one<int64_t>(results[in_stock]));
-  const auto value_count =
-      +[](const postgres::Row& row) { return std::pair(row.text("value"), row.int64("books")); };
-  counts.languages = postgres::undamaged(results[languages], value_count);
-  counts.subjects = postgres::undamaged(results[subjects], value_count);
-  BOOKSTORE_RETURN_IF_ERROR(postgres::read_one(results[prices], [&](const postgres::Row& row) {
-    for (const int64_t step : kPriceSteps)
-      counts.prices.emplace_back(step, row.int64(absl::StrCat("up_to_", step)));
+// Multiplies the counts by `scale`.
+absl::StatusOr<FacetCounts> read_tally(const absl::StatusOr<postgres::Result>& rows,
+                                       double scale = 1) {
+  BOOKSTORE_RETURN_IF_ERROR(rows.status());
+  FacetCounts counts{.prices = {{1'000, 0}, {1'500, 0}, {2'500, 0}}, .approximate = scale > 1};
+  BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(*rows, [&](const postgres::Row& row) {
+    const std::string facet = row.text("facet"), value = row.text("value");
+    const int64_t books = std::llround(row.real("books") * scale);
+    if (facet == "total") counts.total = books;
+    if (facet == "in_stock") counts.in_stock = books;
+    if (facet == "language") counts.languages.emplace_back(value, books);
+    if (facet == "subject") counts.subjects.emplace_back(value, books);
+    if (facet == "binding" && !value.empty()) counts.bindings.emplace_back(value, books);
+    if (facet == "condition") counts.conditions.emplace_back(value, books);
+    for (auto& [limit, count] : counts.prices)
+      if (facet == "price" && value == std::to_string(limit)) count = books;
   }));
   return counts;
 }
 
-std::string cache_key(const Filters& filters) {
-  base::ByteWriter key;
-  for (const auto* text : {&filters.language, &filters.subject, &filters.author, &filters.publisher,
-                           &filters.series}) {
-    key.u8(text->has_value());
-    key.string(text->value_or(""));
+absl::StatusOr<FacetCounts> exact_tally(postgres::Pool& pool, const Filters& filters,
+                                        base::Deadline deadline) {
+  static const FilteredStatement statement = tally_statement("WHERE true", 2);
+  return read_tally(statement.run_with_custom_plan(pool, filters, {filters.by_work}, deadline));
+}
+
+// Reads a sample of fixed size, and all matching books only if the sample shows that they are few.
+absl::StatusOr<FacetCounts> bounded_tally(postgres::Pool& pool, const Filters& filters,
+                                          base::Deadline deadline) {
+  static const FilteredStatement sample =
+      tally_statement("TABLESAMPLE SYSTEM ($2::float8) REPEATABLE (1) WHERE true", 3);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto bytes,
+                             postgres::one<double>(pool.query(kTableBytes, {}, deadline)));
+  if (bytes >= kSampledTableBytesMin) {
+    const double scale = bytes / kSampleBytes;
+    auto estimate = read_tally(
+        sample.run_with_custom_plan(pool, filters, {filters.by_work, 100 / scale}, deadline),
+        scale);
+    if (!estimate.ok() || estimate->total > FacetCounter::kExactMax) return estimate;
   }
-  key.u64(static_cast<uint64_t>(filters.price_minor_max.value_or(-1)));
-  key.u8(filters.in_stock);
-  key.string(filters.binding ? name_of(*filters.binding) : "");
-  key.string(filters.condition ? name_of(*filters.condition) : "");
-  key.string(filters.availability ? name_of(*filters.availability) : "");
-  return key.take();
+  return exact_tally(pool, filters, deadline);
+}
+
+// A tally applies all its filters, but each facet must be counted without its own.
+absl::StatusOr<FacetCounts> combine_tallies(
+    const Filters& filters,
+    const std::function<absl::StatusOr<FacetCounts>(const Filters&)>& tally) {
+  BOOKSTORE_ASSIGN_OR_RETURN(FacetCounts counts, tally(filters));
+  const auto recount = [&](auto filter, auto facet) -> absl::Status {
+    if (!(filters.*filter)) return absl::OkStatus();
+    Filters others = filters;
+    (others.*filter).reset();
+    BOOKSTORE_ASSIGN_OR_RETURN(const FacetCounts wider, tally(others));
+    counts.*facet = wider.*facet;
+    counts.approximate |= wider.approximate;
+    return absl::OkStatus();
+  };
+  BOOKSTORE_RETURN_IF_ERROR(recount(&Filters::language, &FacetCounts::languages));
+  BOOKSTORE_RETURN_IF_ERROR(recount(&Filters::subject, &FacetCounts::subjects));
+  BOOKSTORE_RETURN_IF_ERROR(recount(&Filters::price_minor_max, &FacetCounts::prices));
+  BOOKSTORE_RETURN_IF_ERROR(recount(&Filters::binding, &FacetCounts::bindings));
+  BOOKSTORE_RETURN_IF_ERROR(recount(&Filters::condition, &FacetCounts::conditions));
+  return counts;
 }
 
 }  // namespace
 
 absl::StatusOr<FacetCounts> FacetCounter::count(const Filters& filters, base::Deadline deadline) {
+  deadline = deadline.at_most(pool_.clock(), kForegroundTimeoutMs);
+  return combine_tallies(filters,
+                         [&](const Filters& some) { return cached_tally(some, deadline); });
+}
+
+absl::StatusOr<FacetCounts> FacetCounter::cached_tally(const Filters& filters,
+                                                       base::Deadline deadline) {
   const base::SteadyMs now_ms = pool_.clock().steady_ms();
-  if (auto cached = cache_.find(cache_key(filters), now_ms)) {
-    if (now_ms - cached->counted_at_ms >= kFreshMs) refresh_in_background(filters);
-    return std::move(cached->counts);
+  if (auto cached = cache_.find(request_key({.filters = filters}), now_ms)) {
+    const bool is_fresh = now_ms - cached->counted_at_ms < kFreshMs;
+    if (cached->is_costly && (!is_fresh || cached->counts.approximate))
+      refresh_in_background(filters);
+    if (cached->is_costly || is_fresh) return std::move(cached->counts);
   }
-  auto counts = count_and_cache(filters, deadline.at_most(pool_.clock(), kForegroundTimeoutMs));
-  if (!counts.ok()) refresh_in_background(filters);
+  auto counts = bounded_tally(pool_, filters, deadline);
+  if (counts.ok())
+    cache(filters, *counts, counts->approximate);
+  else
+    refresh_in_background(filters);
   return counts;
 }
 
-absl::StatusOr<FacetCounts> FacetCounter::count_and_cache(const Filters& filters,
-                                                          base::Deadline deadline) {
-  static const CountStatements statements("true", 1);
-  BOOKSTORE_ASSIGN_OR_RETURN(auto counts, count_with(pool_, statements, {}, filters, deadline));
+void FacetCounter::cache(const Filters& filters, const FacetCounts& counts, bool is_costly) {
   const base::SteadyMs now_ms = pool_.clock().steady_ms();
   // If the cache is full, the next request counts again.
-  static_cast<void>(cache_.put(cache_key(filters), {counts, now_ms}, now_ms));
-  return counts;
+  static_cast<void>(
+      cache_.put(request_key({.filters = filters}), {counts, now_ms, is_costly}, now_ms));
 }
 
 void FacetCounter::refresh_in_background(const Filters& filters) {
-  if (refreshing_.exchange(true)) return;
-  const bool submitted = threads_.try_submit([self = shared_from_this(), filters] {
-    self->count_and_cache(filters, base::Deadline::after(self->pool_.clock(), kBackgroundTimeoutMs))
-        .IgnoreError();
-    self->refreshing_ = false;
+  const base::SteadyMs started_ms = pool_.clock().steady_ms();
+  base::SteadyMs due_ms = next_refresh_ms_;
+  if (started_ms < due_ms ||
+      !next_refresh_ms_.compare_exchange_strong(due_ms, std::numeric_limits<base::SteadyMs>::max()))
+    return;
+  const bool submitted = threads_.try_submit([self = shared_from_this(), filters, started_ms] {
+    const base::Clock& clock = self->pool_.clock();
+    const auto counts =
+        exact_tally(self->pool_, filters, base::Deadline::after(clock, kBackgroundTimeoutMs));
+    if (counts.ok()) self->cache(filters, *counts, counts->total > kExactMax);
+    self->next_refresh_ms_ =
+        clock.steady_ms() + kPausePerRefreshTime * (clock.steady_ms() - started_ms);
   });
-  if (!submitted) refreshing_ = false;
+  if (!submitted) next_refresh_ms_ = due_ms;
 }
 
 absl::StatusOr<FacetCounts> FacetCounter::count_among(const std::vector<std::string>& book_ids,
                                                       const Filters& filters,
                                                       base::Deadline deadline) {
-  static const CountStatements statements("b.book_id = ANY($1::text[])", 2);
-  return count_with(pool_, statements, {book_ids}, filters, deadline);
+  static const FilteredStatement statement =
+      tally_statement("WHERE b.book_id = ANY($2::text[])", 3);
+  return combine_tallies(filters, [&](const Filters& some) {
+    return read_tally(
+        statement.run_with_custom_plan(pool_, some, {some.by_work, book_ids}, deadline));
+  });
 }
 
 }  // namespace bookstore::catalogue

@@ -28,6 +28,7 @@ struct FacetCounts {
   int64_t in_stock = 0;
   // By descending count, without unknown bindings. The conditions are "new" and "used".
   CountsByValue<std::string> bindings, conditions;
+  bool approximate = false;  // Some counts are estimated from a sample.
 };
 
 // Computes and caches facet counts in PostgreSQL for the catalogue API. Must be owned by a
@@ -35,14 +36,16 @@ struct FacetCounts {
 class FacetCounter : public std::enable_shared_from_this<FacetCounter> {
  public:
   static constexpr int kValuesMax = 50;
+  // Up to about this many matches are counted exactly, however large the catalogue is.
+  static constexpr int64_t kExactMax = 1'500;
 
   // `threads` runs background refreshes and must be stopped before `pool` is destroyed.
   FacetCounter(postgres::Pool& pool, base::WorkerPool& threads) : pool_(pool), threads_(threads) {}
 
-  // Returns the facet counts of the whole catalogue. Counting scans every book (about 100 ms for a
-  // few tens of thousands), so results are cached: an entry older than 10 s is returned as is and
-  // refreshed in the background. On a cache miss, returns DeadlineExceeded if counting takes more
-  // than 300 ms, and fills the cache in the background.
+  // Returns the facet counts of the whole catalogue, which are cached for 10 s. Large counts of a
+  // large catalogue are estimated, counted in the background if they are requested again, and may
+  // be 10 minutes old (docs/adr/0132). Returns DeadlineExceeded after 300 ms, and then also counts
+  // in the background.
   absl::StatusOr<FacetCounts> count(const Filters& filters, base::Deadline deadline);
   // Returns the facet counts of `book_ids`, typically the results of a query. Not cached.
   absl::StatusOr<FacetCounts> count_among(const std::vector<std::string>& book_ids,
@@ -52,14 +55,16 @@ class FacetCounter : public std::enable_shared_from_this<FacetCounter> {
   struct CacheEntry {
     FacetCounts counts;
     base::SteadyMs counted_at_ms = 0;
+    bool is_costly = false;  // It is counted again in the background only.
   };
-  absl::StatusOr<FacetCounts> count_and_cache(const Filters& filters, base::Deadline deadline);
+  absl::StatusOr<FacetCounts> cached_tally(const Filters& filters, base::Deadline deadline);
+  void cache(const Filters& filters, const FacetCounts& counts, bool is_costly);
   void refresh_in_background(const Filters& filters);
 
   postgres::Pool& pool_;
   base::WorkerPool& threads_;
   base::ExpiringMap<CacheEntry> cache_{{.lifetime_ms = 600'000, .capacity = 256}};
-  std::atomic<bool> refreshing_{false};  // Limits background refreshes to one at a time.
+  std::atomic<base::SteadyMs> next_refresh_ms_{0};  // The maximum while a refresh is running.
 };
 
 }  // namespace bookstore::catalogue

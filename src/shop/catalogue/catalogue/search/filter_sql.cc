@@ -4,6 +4,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "base/check.h"
+#include "base/status.h"
 #include "catalogue/book_names.h"
 
 namespace bookstore::catalogue {
@@ -11,9 +12,13 @@ namespace {
 
 constexpr char kFiltersPlaceholder[] = "FILTERS";
 
-// The condition of one filter. In `sql`, '%' is the alias of the books and '?' is `value`.
+constexpr postgres::Statement kUseCustomPlan{
+    "SELECT set_config('plan_cache_mode', 'force_custom_plan', true)"};
+
+// The condition of one filter. In `sql`, '%' is the alias of the books and '?' is `value`. ONCE
+// makes a subquery, so that a generic plan computes a value once. A custom plan does so anyway.
 struct FilterClause {
-  const char* sql;
+  std::string sql;
   std::optional<postgres::Param> value = std::nullopt;
 };
 
@@ -34,14 +39,14 @@ std::vector<FilterClause> clauses_of(const Filters& filters) {
   add(filters.subject, "%.plain_subjects @> ARRAY[catalogue.plain(?)]");
   add(filters.price_minor_max, "%.price_minor <= ?");
   add(filters.author,
-      "%.search @@ (SELECT catalogue.by_author(?)) AND "
+      "%.search @@ (ONCE catalogue.by_author(?)) AND "
       "(cardinality(%.authors) + cardinality(%.contributor_names) = 1 OR "
       "catalogue.one_name_matches(%.authors || %.contributor_names, "
-      "(SELECT catalogue.by_author(?))))");
+      "(ONCE catalogue.by_author(?))))");
   // The comparisons with a literal select the partial indexes.
   add(filters.publisher,
-      "%.publisher <> '' AND catalogue.plain(%.publisher) = (SELECT catalogue.plain(?))");
-  add(filters.series, "%.series <> '' AND catalogue.plain(%.series) = (SELECT catalogue.plain(?))");
+      "%.plain_publisher <> '' AND %.plain_publisher = (ONCE catalogue.plain(?))");
+  add(filters.series, "%.plain_series <> '' AND %.plain_series = (ONCE catalogue.plain(?))");
   if (filters.condition.value_or(Condition::kNew) != Condition::kNew)
     clauses.push_back({"%.condition <> 'new'"});
   // These three share one expansion, which keeps the number of combinations low.
@@ -51,15 +56,31 @@ std::vector<FilterClause> clauses_of(const Filters& filters) {
     clauses.push_back({"%.condition = ANY(?::text[])", names_matching(grade)});
     clauses.push_back({"%.availability = ANY(?::text[])", names_matching(filters.availability)});
   }
-  if (filters.in_stock) {
+  if (filters.in_stock)
+    clauses.push_back({available_sql("%")});
+  else if (filters.by_work)
+    clauses.push_back({"(%.condition = 'new' OR " + available_sql("%") + ")"});
+  if (!filters.phrases.empty()) {
     clauses.push_back(
-        {"EXISTS (SELECT FROM inventory.published_stock stock "
-         "WHERE stock.book_id = %.book_id AND stock.free > 0)"});
+        {"%.search @@ (ONCE catalogue.phrase_query(?::text[])) AND catalogue.has_phrases("
+         "ARRAY[%.title || ' ' || %.subtitle, %.series, %.publisher] || %.other_titles || "
+         "%.authors || %.contributor_names || %.subjects || %.description || %.condition_note, "
+         "(ONCE catalogue.plain_each(?::text[])))",
+         filters.phrases});
   }
   return clauses;
 }
 
 }  // namespace
+
+// OFFSET 0 keeps the planner from reading the stock of the whole catalogue into a hash table.
+std::string available_sql(const std::string& book_alias) {
+  return absl::StrReplaceAll(
+      "(%.stocked AND (%.on_sale_date IS NULL OR %.on_sale_date <= (SELECT catalogue.today())) "
+      "AND EXISTS (SELECT FROM inventory.published_stock stock "
+      " WHERE stock.book_id = %.book_id AND stock.free > 0 OFFSET 0))",
+      {{"%", book_alias}});
+}
 
 FilteredStatement::FilteredStatement(const std::function<std::string(bool)>& sql,
                                      std::string_view book_alias, int first_parameter)
@@ -75,21 +96,35 @@ FilteredStatement::FilteredStatement(std::string_view sql, std::string_view book
                                      int first_parameter)
     : FilteredStatement([sql](bool) { return std::string(sql); }, book_alias, first_parameter) {}
 
-postgres::Statement FilteredStatement::operator()(const Filters& filters) const {
+postgres::Statement FilteredStatement::expand(const Filters& filters, bool custom_plan) const {
   std::string conditions;
   int parameter = first_parameter_;
   for (const FilterClause& clause : clauses_of(filters)) {
     conditions += " AND " + absl::StrReplaceAll(clause.sql, {{"%", book_alias_},
+                                                             {"ONCE", custom_plan ? "" : "SELECT"},
                                                              {"?", absl::StrCat("$", parameter)}});
     if (clause.value) ++parameter;
   }
   const std::lock_guard lock(expansions_->mutex);
   std::string& text = expansions_->by_conditions[conditions];
   if (text.empty()) {
-    text = absl::StrReplaceAll(conditions.empty() ? unfiltered_sql_ : filtered_sql_,
-                               {{kFiltersPlaceholder, conditions}});
+    text = absl::StrReplaceAll(
+        conditions.empty() ? unfiltered_sql_ : filtered_sql_,
+        {{kFiltersPlaceholder, conditions}, {"AVAILABLE", available_sql(book_alias_)}});
   }
   return {text};
+}
+
+absl::StatusOr<postgres::Result> FilteredStatement::run_with_custom_plan(
+    postgres::Pool& pool, const Filters& filters, std::vector<postgres::Param> params,
+    base::Deadline deadline) const {
+  add_params(filters, params);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
+  postgres::Batch batch(*lease);
+  batch.add(kUseCustomPlan, {});
+  batch.add(expand(filters, true), std::move(params));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto results, batch.run(deadline));
+  return std::move(results.back());
 }
 
 void FilteredStatement::add_params(const Filters& filters, std::vector<postgres::Param>& params) {

@@ -25,6 +25,9 @@ constexpr double kFullCoverage = 0.99;
 constexpr size_t kSeriesRivalsMax = 10;
 constexpr size_t kSeriesCandidatesMax = 150;  // Per lookup.
 
+constexpr size_t kPrefixMatchesMax = 24;
+constexpr double kWordPrefixScore = 0.6, kTitleSimilarityScore = 0.2;
+
 constexpr postgres::Statement kFoldQuery{"SELECT catalogue.fold($1) AS folded"};
 
 // Returns an SQL expression for a book's coverage of the query: the sum of the weights ($4) of the
@@ -43,23 +46,57 @@ std::string coverage_sql() {
 // or author match adds 1, the same as full coverage. Trigram similarity is expensive, so it is
 // computed only for the top 30 candidates, preferring those with the terms in a short title or in
 // the authors' names.
+//
+// Many copies of one work do not displace other works, nor a supplier's titles those in stock.
 const FilteredStatement& scoring_statement() {
-  static const FilteredStatement statement(
-      "SELECT book_id, share, share "
-      " + 0.2 * CASE WHEN place <= 30 THEN public.similarity(plain_title, query_text) ELSE 0 END "
-      " + CASE WHEN plain_title = query_text OR search @@ $8::tsquery THEN 1 ELSE 0 END AS score "
-      "FROM ("
-      " SELECT book_id, plain_title, search, share, "
-      "  row_number() OVER (ORDER BY share DESC, titled DESC, book_id) AS place "
-      " FROM (SELECT b.book_id, b.plain_title, b.search, " +
-          coverage_sql() +
-          " AS share, ts_rank('{0,0,1,1}', b.search, $7::tsquery) / length(b.plain_title) AS "
-          "titled "
-          "  FROM catalogue.book b WHERE b.search @@ $1::tsquery FILTERS LIMIT $2) candidate "
-          " ORDER BY place LIMIT $5) best, "
-          "(SELECT catalogue.plain($6) AS query_text OFFSET 0) normalized "
-          "ORDER BY score DESC, place",
-      "b", 9);
+  static const FilteredStatement statement(R"(
+    WITH candidate AS (
+      SELECT b.book_id, b.plain_title, b.stocked, b.sales_rank, b.work_id, b.condition,
+        b.search @@ $8::tsquery AS by_author, b.search @@ $9::tsquery AS by_name, )" +
+                                               coverage_sql() + R"( AS share,
+        ts_rank('{0,0,1,1}', b.search, $7::tsquery) / greatest(length(b.plain_title), 1) AS titled
+      FROM catalogue.book b WHERE b.search @@ $1::tsquery FILTERS LIMIT $2),
+    numbered AS (
+      SELECT *, work_id IS NOT NULL AND row_number() OVER (
+        PARTITION BY work_id ORDER BY stocked DESC, condition <> 'new') > 5 AS further_copy
+      FROM candidate),
+    best AS (
+      SELECT *, row_number() OVER (ORDER BY share DESC, by_name DESC, further_copy, stocked DESC,
+                                   sales_rank, titled DESC, book_id) AS place
+      FROM numbered ORDER BY place LIMIT $5)
+    SELECT book_id, share, by_author, by_name,
+      NOT stocked AND (SELECT count(*) FROM candidate) = $2 AS may_displace_stock,
+      share + 0.2 * CASE WHEN place <= 30 THEN public.similarity(plain_title, query_text) ELSE 0 END
+        + CASE WHEN plain_title = query_text OR by_author THEN 1 ELSE 0 END AS score
+    FROM best, (SELECT catalogue.plain($6) AS query_text OFFSET 0) normalized
+    ORDER BY score DESC, place)",
+                                           "b", 10);
+  return statement;
+}
+
+// Finds the titles that start with the query ($1), with or without their article, and the books of
+// a PrefixMatch ($2, $3). Each lookup reads up to $4 books before the filters. A whole title may be
+// followed by a series in brackets.
+const FilteredStatement& prefix_statement() {
+  static const FilteredStatement statement(R"(
+    SELECT book_id, starts, public.similarity(plain_title, typed) AS similarity,
+      starts AND typed IN (plain_title, sort_title, catalogue.plain(split_part(title, ' (', 1)),
+                           catalogue.sort_title(split_part(title, ' (', 1), language)) AS is_whole
+    FROM (SELECT nullif(catalogue.plain($1), '') COLLATE "C" AS typed OFFSET 0) normalized, LATERAL (
+      SELECT *, plain_title ^@ typed OR sort_title ^@ typed AS starts
+      FROM (SELECT * FROM catalogue.book WHERE book_id = ANY(ARRAY(
+        (SELECT book_id FROM catalogue.book
+         WHERE plain_title COLLATE "C" BETWEEN typed AND typed || chr(1114111)
+         ORDER BY plain_title COLLATE "C" LIMIT $4) UNION ALL
+        (SELECT book_id FROM catalogue.book WHERE sort_title BETWEEN typed AND typed || chr(1114111)
+         ORDER BY sort_title LIMIT $4) UNION ALL
+        SELECT book_id FROM (SELECT * FROM catalogue.book WHERE search @@ $2::tsquery LIMIT $4) found
+        WHERE search @@ $3::tsquery)) OFFSET 0) b
+      WHERE true FILTERS
+      ORDER BY typed IN (plain_title, sort_title) DESC, starts DESC, stocked DESC, sales_rank,
+        length(plain_title), condition <> 'new', book_id
+      LIMIT $5) best)",
+                                           "b", 6);
   return statement;
 }
 
@@ -115,6 +152,38 @@ std::string with_volume_apart(std::string query) {
   return query.insert(number, " ");
 }
 
+// Keeps the better score and match of a duplicate, and at most kListDepth books, best first.
+void merge_match(ScoredBook book, std::vector<ScoredBook>& matches) {
+  if (const auto before = std::ranges::find(matches, book.id, &ScoredBook::id);
+      before != matches.end()) {
+    before->score = std::max(before->score, book.score);
+    before->match = std::max(before->match, book.match);
+  } else {
+    matches.push_back(std::move(book));
+  }
+  std::ranges::stable_sort(matches, std::greater(), &ScoredBook::score);
+  if (matches.size() > kListDepth)
+    matches.erase(
+        std::ranges::min_element(matches.rbegin(), matches.rend(), {}, &ScoredBook::match).base() -
+        1);
+}
+
+double total_weight(const TextMatch& match) {
+  return std::accumulate(match.weights.begin(), match.weights.end(), 0.0);
+}
+
+// `row` is from scoring_statement().
+Match read_match(const postgres::Row& row, const TextMatch& match,
+                 std::span<const QueryTerm> terms) {
+  const double share = row.real("share");
+  // "the king of" names no author, unless the stop words are part of the name.
+  if (row.boolean("by_author") &&
+      (share > 1 / kFullCoverage || std::ranges::none_of(terms, &QueryTerm::stop_word)))
+    return Match::kAuthor;
+  if (row.boolean("by_name")) return Match::kNameTerms;
+  return share >= kFullCoverage * total_weight(match) ? Match::kAllTerms : Match::kRelated;
+}
+
 bool has_exact_title_or_author(const KeywordSearch::Result& result) {
   return !result.matches.empty() && result.matches[0].score >= 1 + kFullCoverage;
 }
@@ -124,10 +193,11 @@ bool has_exact_title_or_author(const KeywordSearch::Result& result) {
 struct KeywordSearch::SearchContext {
   postgres::Connection& connection;
   const std::string& query;
-  const Filters& filters;
+  Filters filters;
   const base::Deadline deadline;
   const ParsedQuery parsed;
   const std::string folded_query;
+  bool may_lack_stock = false;  // A lookup reached its limit with books that have no copies.
 };
 
 // Scores the books that match the tsquery `candidates` and merges them into `result`, keeping the
@@ -149,7 +219,8 @@ absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
                                          static_cast<int64_t>(kListDepth),
                                          context.query,
                                          match.any_term,
-                                         match.author};
+                                         match.author,
+                                         match.name_terms};
   FilteredStatement::add_params(context.filters, params);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              context.connection.query(scoring_statement()(context.filters),
@@ -157,19 +228,50 @@ absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
   double coverage = 0;
   BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     coverage = std::max(coverage, row.real("share"));
-    ScoredBook book{row.text("book_id"), row.real("score")};
-    const auto before = std::find_if(result.matches.begin(), result.matches.end(),
-                                     [&](const ScoredBook& other) { return other.id == book.id; });
-    if (before == result.matches.end()) {
-      result.matches.push_back(std::move(book));
-    } else {
-      before->score = std::max(before->score, book.score);
-    }
+    context.may_lack_stock |= row.boolean("may_displace_stock");
+    merge_match(
+        {row.text("book_id"), row.real("score"), read_match(row, match, context.parsed.terms)},
+        result.matches);
   }));
-  std::stable_sort(result.matches.begin(), result.matches.end(),
-                   [](const ScoredBook& a, const ScoredBook& b) { return a.score > b.score; });
-  result.matches.resize(std::min(result.matches.size(), kListDepth));
   return coverage;
+}
+
+// Runs the lookups of `match`, and returns the highest coverage.
+absl::StatusOr<double> KeywordSearch::add_matches(SearchContext& context, const TextMatch& match,
+                                                  Result& result) {
+  double coverage = 0;
+  for (const std::string* candidates :
+       {&match.full_name, &match.surname, &match.candidates, &match.rarest_term}) {
+    if (candidates->empty() || result.matches.size() == kListDepth) continue;
+    if (candidates == &match.rarest_term && !result.matches.empty()) continue;
+    BOOKSTORE_ASSIGN_OR_RETURN(const double lookup_coverage,
+                               score_candidates(context, match, *candidates, result));
+    coverage = std::max(coverage, lookup_coverage);
+    if (!context.may_lack_stock) continue;
+    SearchContext in_stock = context;
+    in_stock.filters.in_stock = true;
+    BOOKSTORE_RETURN_IF_ERROR(score_candidates(in_stock, match, *candidates, result).status());
+  }
+  return coverage;
+}
+
+absl::Status KeywordSearch::add_prefix_matches(SearchContext& context, Result& result) {
+  const std::vector<QueryTerm>& terms = context.parsed.terms;
+  const PrefixMatch match = plan_prefix_match(terms);
+  std::vector<postgres::Param> params = {context.query, match.candidates, match.condition,
+                                         kCandidatesMax, kPrefixMatchesMax};
+  FilteredStatement::add_params(context.filters, params);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             context.connection.query(prefix_statement()(context.filters),
+                                                      std::move(params), context.deadline));
+  return postgres::read_each(rows, [&](const postgres::Row& row) {
+    ScoredBook book{row.text("book_id"), kWordPrefixScore, Match::kWordPrefix};
+    // A single word, such as "war", is as likely a topic as the start of a title.
+    if (row.boolean("starts") && terms.size() > 1) book = {book.id, 1, Match::kTitlePrefix};
+    if (row.boolean("is_whole")) book = {book.id, 1, Match::kTitle};
+    book.score += kTitleSimilarityScore * row.real("similarity");
+    merge_match(std::move(book), result.matches);
+  });
 }
 
 // Retries a possible name or title with one term replaced by a similar one. Sets
@@ -227,10 +329,11 @@ absl::Status KeywordSearch::add_series_matches(SearchContext& context, Result& r
 }
 
 absl::StatusOr<KeywordSearch::Result> KeywordSearch::search(const std::string& query,
-                                                            const Filters& filters,
+                                                            Filters filters,
                                                             base::Deadline deadline) {
+  filters.phrases = quoted_phrases(query);
   auto result = search_once(query, filters, deadline);
-  if (!result.ok()) return result;
+  if (!result.ok() || !filters.phrases.empty()) return result;
   // The next two retries count only if they identify books by number or series.
   if (const std::string apart = with_volume_apart(query);
       !apart.empty() && result->known_term_share < 1) {
@@ -275,8 +378,11 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
   if (may_be_identifier) {
     std::vector<postgres::Param> exact_params = {numbers.ids, numbers.codes,
                                                  static_cast<int64_t>(kListDepth)};
-    FilteredStatement::add_params(filters, exact_params);
-    batch.add(exact_match_statement()(filters), std::move(exact_params));
+    Filters by_code = filters;  // A code also finds a sold copy, and may be in quotation marks.
+    by_code.by_work = false;
+    by_code.phrases.clear();
+    FilteredStatement::add_params(by_code, exact_params);
+    batch.add(exact_match_statement()(by_code), std::move(exact_params));
   }
   size_t expansion_index = 0;
   if (!numbers.certain) {
@@ -286,6 +392,7 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
   BOOKSTORE_ASSIGN_OR_RETURN(const auto first, batch.run(deadline));
   Result result;
   if (may_be_identifier) result.exact_matches = postgres::undamaged<std::string>(first[0]);
+  result.identified = result.exact_matches.size();
   if (numbers.certain) return result;
 
   BOOKSTORE_ASSIGN_OR_RETURN(ParsedQuery parsed, read_query_expansion(first, expansion_index));
@@ -295,21 +402,13 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
                                           static_cast<int64_t>(kCandidatesMax));
   result.has_known_term = context.parsed.has_known_term();
   result.known_term_share = context.parsed.known_term_share();
-  double coverage = 0;
-  for (const std::string* candidates :
-       {&match.full_name, &match.surname, &match.candidates, &match.rarest_term}) {
-    if (candidates->empty() || result.matches.size() == kListDepth) continue;
-    if (candidates == &match.rarest_term && !result.matches.empty()) continue;
-    BOOKSTORE_ASSIGN_OR_RETURN(const double lookup_coverage,
-                               score_candidates(context, match, *candidates, result));
-    coverage = std::max(coverage, lookup_coverage);
-  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const double coverage, add_matches(context, match, result));
+  BOOKSTORE_RETURN_IF_ERROR(add_prefix_matches(context, result));
   // Reports spelling corrections only if some book matches all terms.
-  const double total_weight = std::accumulate(match.weights.begin(), match.weights.end(), 0.0);
-  if (coverage >= kFullCoverage * total_weight) {
+  if (coverage >= kFullCoverage * total_weight(match)) {
     BOOKSTORE_ASSIGN_OR_RETURN(result.corrected_query,
                                apply_corrections(*lease, query, context.parsed.terms, deadline));
-  } else {
+  } else if (std::ranges::count(result.matches, Match::kTitlePrefix, &ScoredBook::match) == 0) {
     BOOKSTORE_RETURN_IF_ERROR(retry_with_substitution(context, result));
   }
   BOOKSTORE_RETURN_IF_ERROR(add_series_matches(context, result));

@@ -19,7 +19,7 @@ namespace bookstore::catalogue {
 // Terms match without accents, both literally and after stemming in English, the language of the
 // filter and the detected language of the query. Unknown terms are replaced by terms with similar
 // spelling or sound (vocabulary.h). An exact title or author match ranks above books that only
-// contain the terms.
+// contain the terms. The last term also matches as a prefix, and quotation marks mean a phrase.
 //
 // `pool` must outlive this object. Thread-safe. Calls block on the database.
 class KeywordSearch {
@@ -42,15 +42,15 @@ class KeywordSearch {
     // The corrected query that found the top result, in lower case without accents. Empty if the
     // query was not corrected.
     std::string corrected_query;
+    size_t identified = 0;  // The leading `exact_matches` that were found by id or number.
   };
   // Returns the books that match `query` and `filters`. A standard number such as an ISBN matches
-  // only the books with that number. Other queries take three database round trips, plus one for a
+  // only the books with that number. Other queries take four database round trips, plus one for a
   // surname that is also a common term, one for initials, one for a series named by its first
   // title, one if no book contains all terms, and three for a name or title with one wrong term. If
   // no term is known, retries with numbers spelled out, so that "1984" finds "Nineteen
   // Eighty-Four".
-  absl::StatusOr<Result> search(const std::string& query, const Filters& filters,
-                                base::Deadline deadline);
+  absl::StatusOr<Result> search(const std::string& query, Filters filters, base::Deadline deadline);
 
  private:
   struct SearchContext;  // State of one search.
@@ -58,6 +58,9 @@ class KeywordSearch {
                                      base::Deadline deadline);
   static absl::StatusOr<double> score_candidates(SearchContext& context, const TextMatch& match,
                                                  const std::string& candidates, Result& result);
+  static absl::Status add_prefix_matches(SearchContext& context, Result& result);
+  static absl::StatusOr<double> add_matches(SearchContext& context, const TextMatch& match,
+                                            Result& result);
   static absl::Status retry_with_substitution(SearchContext& context, Result& result);
   static absl::StatusOr<std::vector<SeriesCandidate>> find_series_candidates(
       SearchContext& context, std::span<const QueryTerm> terms,

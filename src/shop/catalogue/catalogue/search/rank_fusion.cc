@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "base/bytes.h"
@@ -43,6 +44,34 @@ double top_similarity(const ModelHits& model) {
   return model.hits.empty() ? 0 : model.hits[0].score;
 }
 
+Match match_of(const SearchLists& lists, const std::string& id) {
+  const auto& exact = lists.exact_matches;
+  if (const auto place = static_cast<size_t>(std::ranges::find(exact, id) - exact.begin());
+      place < exact.size())
+    return place < lists.identified ? Match::kIdentifier : Match::kSeries;
+  const auto found = std::ranges::find(lists.keyword, id, &ScoredBook::id);
+  return found == lists.keyword.end() ? Match::kRelated : found->match;
+}
+
+// Between terms in the title and terms elsewhere, the score decides.
+std::vector<std::string> in_match_order(const SearchLists& lists, std::vector<std::string> ranked) {
+  std::ranges::stable_sort(ranked, std::greater(), [&](const std::string& id) {
+    const Match match = match_of(lists, id);
+    return match == Match::kNameTerms ? Match::kAllTerms : match;
+  });
+  return put_first(lists.exact_matches, ranked);
+}
+
+// Sorts the hits of each group by `key` among the positions that the group occupies.
+template <class Group, class Key>
+void sort_within(std::vector<Hit>& hits, Group group, Key key) {
+  std::vector<Hit> sorted = hits;
+  std::ranges::stable_sort(sorted, {}, key);
+  std::multimap<decltype(group(hits[0])), Hit> members;
+  for (const Hit& hit : sorted) members.emplace(group(hit), hit);
+  for (Hit& hit : hits) hit = std::move(members.extract(members.lower_bound(group(hit))).mapped());
+}
+
 }  // namespace
 
 void set_semantic_hits(SearchLists& lists, ModelHits default_model,
@@ -51,6 +80,9 @@ void set_semantic_hits(SearchLists& lists, ModelHits default_model,
       multilingual_model &&
       (lists.known_term_share < kDefaultModelKnownShareMin ||
        top_similarity(*multilingual_model) > top_similarity(default_model) + kMultilingualMargin);
+  for (ScoredBook& found : lists.keyword)
+    if (multilingual && lists.known_term_share < 1 && found.match < Match::kTitlePrefix)
+      found.match = Match::kRelated;
   ModelHits& chosen = multilingual ? *multilingual_model : default_model;
   lists.semantic = std::move(chosen.hits);
   lists.semantic_complete = chosen.complete;
@@ -83,7 +115,7 @@ std::vector<std::string> put_first(std::vector<std::string> exact_matches,
 
 std::vector<std::string> rank_results(SearchMode mode, SearchLists lists) {
   if (mode == SearchMode::kKeyword || !lists.semantic)
-    return put_first(std::move(lists.exact_matches), ids(lists.keyword));
+    return in_match_order(lists, ids(lists.keyword));
   const std::span<const ScoredBook> semantic = above_threshold(lists);
   if (mode == SearchMode::kSemantic && lists.semantic_complete)
     return put_first(std::move(lists.exact_matches), ids(semantic));
@@ -98,7 +130,32 @@ std::vector<std::string> rank_results(SearchMode mode, SearchLists lists) {
        {std::span<const ScoredBook>(lists.keyword), semantic})
     for (const ScoredBook& each : found) results.insert(each.id);
   std::erase_if(ranked, [&](const std::string& id) { return !results.contains(id); });
-  return put_first(std::move(lists.exact_matches), ranked);
+  return in_match_order(lists, std::move(ranked));
+}
+
+std::vector<Hit> arrange_hits(std::vector<Hit> hits, const SearchLists& lists, bool by_work) {
+  for (Hit& hit : hits) hit.match = match_of(lists, hit.id);
+  std::erase_if(hits, [&](const Hit& hit) {
+    return by_work && hit.used && !hit.available && hit.match != Match::kIdentifier;
+  });
+  sort_within(
+      hits, [](const Hit& hit) { return hit.match; },
+      [](const Hit& hit) {
+        const bool keeps_order = hit.match == Match::kRelated || hit.match >= Match::kSeries;
+        return keeps_order ? std::pair<bool, int64_t>()
+                           : std::pair(!hit.available, hit.popularity_rank);
+      });
+  sort_within(
+      hits, [](const Hit& hit) { return hit.work_id; },
+      [&](const Hit& hit) {
+        const bool identified = hit.match == Match::kIdentifier;
+        return std::tuple(!identified, hit.match == Match::kRelated,
+                          !hit.available && (by_work || !identified),
+                          by_work && hit.used && hit.match < Match::kSeries);
+      });
+  std::set<std::string> works;
+  std::erase_if(hits, [&](const Hit& hit) { return by_work && !works.insert(hit.work_id).second; });
+  return hits;
 }
 
 std::vector<std::string> near_misses(const SearchLists& lists, size_t limit) {
@@ -111,20 +168,12 @@ std::vector<std::string> near_misses(const SearchLists& lists, size_t limit) {
 
 namespace {
 
-constexpr uint8_t kVersion = 2;  // Version of the cursor format and of the ranking.
+constexpr uint8_t kVersion = 3;  // Version of the cursor format and of the ranking.
 
 uint64_t fingerprint(const BrowseRequest& request) {
   base::ByteWriter writer;
   writer.u8(kVersion);
-  writer.string(request.query);
-  writer.u8(static_cast<uint8_t>(request.mode));
-  const Filters& filters = request.filters;
-  writer.string(filters.language.value_or(""));
-  writer.string(filters.subject.value_or(""));
-  writer.string(filters.author.value_or(""));
-  writer.u8(static_cast<uint8_t>(request.sort));
-  writer.u64(static_cast<uint64_t>(filters.price_minor_max.value_or(-1)));
-  writer.u8(filters.in_stock);
+  writer.string(request_key(request));
   return base::hash64(writer.bytes());
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -19,12 +20,26 @@ inline constexpr size_t kListDepth = 50;
 // Maximum length of a fused ranking: both lists plus the exact matches.
 inline constexpr size_t kResultsMax = 3 * kListDepth;
 
+// How a book matches a query, from worst to best.
+enum class Match {
+  kRelated,      // By meaning, or by only some of the terms.
+  kWordPrefix,   // Title and authors have all terms if the last is taken as a prefix.
+  kAllTerms,     // In any field.
+  kNameTerms,    // In the title and the authors.
+  kTitlePrefix,  // The title starts with the query.
+  kAuthor,
+  kTitle,
+  kSeries,
+  kIdentifier
+};
+
 // A search hit. For semantic search, the score is the cosine similarity. For keyword search, it is
 // the weighted fraction of the query terms that the book contains (0 to 1), plus up to 0.2 for a
 // similar title, plus 1 for an exact title or author match, plus 1 for a name with initials.
 struct ScoredBook {
   std::string id;
   double score = 0;
+  Match match = Match::kRelated;
   bool operator==(const ScoredBook&) const = default;
 };
 
@@ -68,6 +83,7 @@ struct SearchLists {
   double known_term_share = 1;             // ParsedQuery::known_term_share().
   SimilarityThresholds thresholds = {};    // Of the model that produced `semantic`.
   double keyword_weight = kKeywordWeight;  // For fuse().
+  size_t identified = 0;  // The leading `exact_matches` that were found by id or number.
 };
 
 // The semantic hits of one model, best first.
@@ -84,7 +100,8 @@ struct ModelHits {
 void set_semantic_hits(SearchLists& lists, ModelHits default_model,
                        std::optional<ModelHits> multilingual_model);
 
-// Returns the final ranking for `mode` as book ids: exact matches, then the best hits first. Uses
+// Returns the final ranking for `mode` as book ids: exact matches, whole titles, authors, title
+// prefixes, other matches and related books, each with the best hits first. Uses
 // only the keyword hits if vector search is unavailable, and fuses both lists even in semantic mode
 // if it is incomplete.
 //
@@ -92,6 +109,20 @@ void set_semantic_hits(SearchLists& lists, ModelHits default_model,
 // `lists.thresholds`. If it is complete and no hit counts, hybrid mode also drops the keyword hits
 // unless the best scores at least 0.5. A nonsense query therefore has no results.
 std::vector<std::string> rank_results(SearchMode mode, SearchLists lists);
+
+struct Hit {
+  std::string id;
+  std::string work_id;  // `id` for an only offer.
+  bool available = false, used = false;
+  int64_t popularity_rank = 0;  // Lower sells better.
+  Match match = Match::kRelated;
+};
+
+// Sets the match of each of `hits`, which are in the order of rank_results(). Among equal matches,
+// puts available and then popular books first; a series keeps its order. With `by_work`, a work
+// keeps only its best offer, at the position of its first one, and sold used copies are omitted
+// unless the query identifies them.
+std::vector<Hit> arrange_hits(std::vector<Hit> hits, const SearchLists& lists, bool by_work);
 
 // Returns up to `limit` semantic hits that reach `lists.thresholds.hit_min`, nearest first, to
 // suggest when rank_results() is empty. Returns nothing if no query term is known.

@@ -208,5 +208,35 @@ RC_GTEST_PROP(SearchCursor, RejectsArbitraryText, (const std::string& text)) {
   RC_ASSERT(!read_cursor(text, any_request()).has_value());
 }
 
+std::string arranged(const std::vector<Hit>& hits, const SearchLists& lists, bool by_work) {
+  std::string order;
+  for (const Hit& hit : arrange_hits(hits, lists, by_work)) order += hit.id;
+  return order;
+}
+
+TEST(ArrangeHits, AvailabilityAndSalesOrderOnlyEqualMatches) {
+  const SearchLists lists{.keyword = {{"a", 2, Match::kTitle},
+                                      {"b", 2, Match::kAuthor},
+                                      {"c", 2, Match::kAuthor},
+                                      {"d", 2, Match::kAuthor}}};
+  EXPECT_EQ(arranged({{"a", "a", false, false, 9},
+                      {"b", "b", false, false, 1},
+                      {"c", "c", true, false, 3},
+                      {"d", "d", true, false, 2},
+                      {"e", "e", true, false, 0}},
+                     lists, false),
+            "adcbe");
+}
+
+TEST(ArrangeHits, WorkKeepsItsAvailableOfferUnlessAnotherIsIdentified) {
+  const std::vector<Hit> hits = {
+      {"a", "a", false}, {"b", "b", true}, {"c", "a", true}, {"d", "d", false, true}};
+  SearchLists lists{.exact_matches = {"a", "b", "c", "d"}};
+  EXPECT_EQ(arranged(hits, lists, false), "cbad");
+  EXPECT_EQ(arranged(hits, lists, true), "cb");
+  lists.identified = 1;
+  EXPECT_EQ(arranged(hits, lists, true), "ab");
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue

@@ -128,6 +128,7 @@ TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t book_count,
   std::vector<const WeightedTerm*> by_frequency;
   for (const WeightedTerm& term : weighted_terms) {
     by_frequency.push_back(&term);
+    match.name_terms += (match.name_terms.empty() ? "" : " & ") + restrict_to_field(term, ":AB");
     match.term_queries.push_back(term.tsquery);
     match.weights.push_back(term.idf * term.similarity / total_idf);
   }
@@ -163,6 +164,22 @@ TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t book_count,
   return match;
 }
 
+PrefixMatch plan_prefix_match(std::span<const QueryTerm> terms) {
+  constexpr size_t kIndexedPrefixMin = 3;
+  PrefixMatch match;
+  for (const QueryTerm& term : terms) {
+    const bool is_last = &term == &terms.back();
+    // "dune 1" is not the start of "dune 12".
+    const bool is_prefix =
+        is_last && term.text.find_first_not_of("0123456789") != std::string::npos;
+    const std::string lexeme = quote_lexeme(term.text) + (is_prefix ? ":*" : ":");
+    match.condition += lexeme + (is_last ? "AB" : "AB & ");
+    if (!term.stop_word && (!is_prefix || base::utf8::count(term.text) >= kIndexedPrefixMin))
+      match.candidates += (match.candidates.empty() ? "" : " & ") + lexeme;
+  }
+  return match;
+}
+
 bool may_be_name(std::span<const QueryTerm> terms) {
   const size_t count = significant_terms(terms).size();
   return count >= 2 && count <= kNameTermsMax;
@@ -195,6 +212,7 @@ TextMatch plan_substitution_match(std::span<const QueryTerm> terms,
     }
   }
   if (match.candidates.empty()) return match;
+  match.name_terms = match.candidates;
   for (size_t i = 0; i < weighted_terms.size(); ++i) {
     const double weight = weighted_terms[i].idf * weighted_terms[i].similarity / total_idf;
     match.any_term += (i == 0 ? "(" : " | (") + weighted_terms[i].tsquery + ")";

@@ -40,6 +40,7 @@ struct TextMatch {
   // Set if the query has short stop words, which may be initials ("el james") or particles ("de
   // witt"). Matches if the authors' names contain them and all other terms.
   std::string full_name;
+  std::string name_terms;  // Matches if the title and the authors have all terms.
 };
 
 // Returns `word` as a quoted tsquery lexeme.
@@ -57,6 +58,13 @@ std::string quote_lexeme(std::string_view word);
 // terms that occur in at most 20% of the books.
 TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t book_count,
                           int64_t candidates_max);
+
+// Selects the books whose title and authors have all terms as typed, the last one as a prefix.
+struct PrefixMatch {
+  std::string candidates;  // For the index, where a short prefix is too costly. May be empty.
+  std::string condition;
+};
+PrefixMatch plan_prefix_match(std::span<const QueryTerm> terms);
 
 // Maximum number of significant terms in a query that is treated as a possible name or title.
 inline constexpr size_t kNameTermsMax = 5;

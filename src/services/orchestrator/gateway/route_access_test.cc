@@ -50,6 +50,7 @@ std::map<std::string, Callers> expected_callers() {
       {"GET /v1/covers/{name}", everyone},
       {"GET /v1/countries", everyone},
       {"GET /v1/shop", everyone},
+      {"GET /v1/delivery", everyone},
       {"POST /v1/checkout", everyone},
       {"POST /v1/quotes", everyone},
       {"POST /v1/webhooks/stripe", everyone},

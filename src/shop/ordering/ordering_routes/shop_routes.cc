@@ -3,6 +3,9 @@
 #include <memory>
 
 #include "api/static_response.h"
+#include "base/status.h"
+#include "catalogue/price.h"
+#include "checkout/api/cart_json.h"
 #include "documents/documents.h"
 #include "json/json.h"
 #include "validation/country.h"
@@ -109,6 +112,41 @@ http::Response get_shop(const catalogue_routes::Storefront& storefront,
                                          http::text_response(200, body, "application/json"));
 }
 
+constexpr api::Route kGetDelivery{
+    .method = "GET",
+    .path = "/v1/delivery",
+    .id = "getDelivery",
+    .tag = "orders",
+    .summary = "Get the delivery times and prices for a country",
+    .description =
+        "Returns the delivery options of a quote, but needs no cart, region or postal code.",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kBrowse,
+    .dispatch = api::Dispatch::kNone,
+    .parameters = {{"country", "string", "An ISO 3166-1 alpha-2 code.", true, "DE"},
+                   {"currency", "string", "An ISO 4217 code.", true, "EUR"},
+                   {.name = "goods_minor",
+                    .description = "The value of the goods in minor units.",
+                    .range = api::Range{0, catalogue::kPriceMinorMax, 0}}},
+    .responses = {{200, "The delivery options.", "DeliveryOptionList"}},
+};
+api::JsonResult get_delivery(const catalogue_routes::Storefront& storefront, api::Call& call) {
+  const std::string country = call.parameter("country").value_or("");
+  const std::string currency = call.parameter("currency").value_or("");
+  if (validation::country_code(country) != validation::CountryCode::kAssigned)
+    return api::invalid_parameter("country", "invalid", "An ISO 3166-1 code, such as DE.");
+  if (!money::currency_decimals(currency))
+    return api::invalid_parameter("currency", "invalid", "An ISO 4217 code, such as EUR.");
+  BOOKSTORE_ASSIGN_OR_RETURN(const int64_t goods_minor, call.number("goods_minor"));
+  const auto settings = storefront.settings.current();
+  json::Array items;
+  if (const shop::Zone* const zone = shop::zone_for(*settings, country)) {
+    for (const auto& option : shop::delivery_options_of(*zone, currency, goods_minor))
+      items.push_back(checkout::delivery_option_json(option, currency));
+  }
+  return json::Object{{"items", std::move(items)}};
+}
+
 }  // namespace
 
 json::Array countries_json() {
@@ -124,6 +162,7 @@ void add_shop_routes(api::Routes& routes, const catalogue_routes::Storefront& st
       "application/json", json::write(json::Object{{"items", countries_json()}}),
       "public, max-age=3600");
   routes.add(kListCountries, list_countries, countries);
+  routes.add(kGetDelivery, get_delivery, storefront);
   routes.add(kGetShop, get_shop, storefront, stripe_publishable_key);
 }
 

@@ -7,7 +7,7 @@
 
 namespace bookstore::ordering_routes {
 
-// Adds GET /v1/shop and GET /v1/countries, which a client reads to build its checkout form.
+// Adds GET /v1/shop, /v1/delivery and /v1/countries, which a client reads before a checkout.
 // `stripe_publishable_key` is unused with the sandbox provider.
 void add_shop_routes(api::Routes& routes, const catalogue_routes::Storefront& storefront,
                      const std::string& stripe_publishable_key);

@@ -59,5 +59,27 @@ TEST(Countries, ResponseIsCacheable) {
   EXPECT_EQ(json::parse(first.body)->at("items"), json::Value(ordering_routes::countries_json()));
 }
 
+TEST(Delivery, OptionsDependOnCountryCurrencyAndValue) {
+  const base::FakeClock clock;
+  Platform platform(kNoDatabase, clock);
+  shop::Settings settings = free_delivery_settings();
+  settings.zones[0].countries = {"US"};
+  settings.zones[0].methods = {{"standard", 2, 4, {{"USD", {395, 3'000}}}}};
+  platform.settings.use(settings);
+  const auto get = [&](const char* country, const char* currency, const char* goods) {
+    const http::Request request{
+        .method = "GET",
+        .path = "/v1/delivery",
+        .query = {{"country", country}, {"currency", currency}, {"goods_minor", goods}}};
+    return json::parse(serve(platform.router, request)->response().body).value();
+  };
+  EXPECT_EQ(get("US", "USD", "2999").at_pointer("/items/0/price/minor"), 395);
+  EXPECT_EQ(get("US", "USD", "3000").at_pointer("/items/0/price/minor"), 0);
+  EXPECT_TRUE(get("DE", "USD", "1").at("items").as_array().empty());
+  EXPECT_TRUE(get("US", "EUR", "1").at("items").as_array().empty());
+  EXPECT_EQ(get("", "USD", "1").at("code"), "invalid_parameter");
+  EXPECT_EQ(get("US", "*", "1").at("code"), "invalid_parameter");
+}
+
 }  // namespace
 }  // namespace bookstore::orchestrator

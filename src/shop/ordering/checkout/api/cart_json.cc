@@ -58,6 +58,8 @@ json::Object totals_json(const std::vector<orders::Line>& lines, const money::Mo
   return totals;
 }
 
+}  // namespace
+
 json::Object delivery_option_json(const shop::DeliveryOption& option, const std::string& currency) {
   json::Object object;
   object["shipping_class"] = option.shipping_class;
@@ -67,8 +69,6 @@ json::Object delivery_option_json(const shop::DeliveryOption& option, const std:
   if (option.free_from_minor) object["free_from"] = amount_json(currency, *option.free_from_minor);
   return object;
 }
-
-}  // namespace
 
 json::Array lines_json(const std::vector<orders::Line>& lines, const std::string& currency) {
   json::Array array;

@@ -188,6 +188,17 @@ std::optional<std::vector<TaxedLine>> taxed_lines_of(const Settings& settings, c
   return lines;
 }
 
+// `options` is not empty. Returns null if it lacks the wanted class.
+const DeliveryOption* select_delivery(const std::vector<DeliveryOption>& options,
+                                      const std::string& wanted) {
+  const auto found = std::ranges::find(options, wanted.empty() ? "standard" : wanted,
+                                       &DeliveryOption::shipping_class);
+  if (found != options.end()) return &*found;
+  return wanted.empty() ? &options.front() : nullptr;
+}
+
+}  // namespace
+
 std::vector<DeliveryOption> delivery_options_of(const Zone& zone, std::string_view currency,
                                                 int64_t goods_minor) {
   std::vector<DeliveryOption> options;
@@ -201,17 +212,6 @@ std::vector<DeliveryOption> delivery_options_of(const Zone& zone, std::string_vi
   std::ranges::stable_sort(options, {}, &DeliveryOption::price_minor);
   return options;
 }
-
-// `options` is not empty. Returns null if it lacks the wanted class.
-const DeliveryOption* select_delivery(const std::vector<DeliveryOption>& options,
-                                      const std::string& wanted) {
-  const auto found = std::ranges::find(options, wanted.empty() ? "standard" : wanted,
-                                       &DeliveryOption::shipping_class);
-  if (found != options.end()) return &*found;
-  return wanted.empty() ? &options.front() : nullptr;
-}
-
-}  // namespace
 
 std::variant<PricedCart, Refusal> price_cart(const Settings& settings, PaymentProvider provider,
                                              const Cart& cart, base::WallMs now_ms) {

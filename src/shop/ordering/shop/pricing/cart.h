@@ -110,6 +110,11 @@ struct DeliveryOption {
   std::optional<int64_t> free_from_minor;  // Empty if a floor keeps it from being free.
 };
 
+// Returns the zone's methods that have a price in `currency`, the cheapest first. `goods_minor` is
+// the value of the goods after the discount.
+std::vector<DeliveryOption> delivery_options_of(const Zone& zone, std::string_view currency,
+                                                int64_t goods_minor);
+
 struct PricedCart {
   Breakdown breakdown;
   DeliveryOption delivery;              // The selected one.

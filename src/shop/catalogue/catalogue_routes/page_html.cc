@@ -1,9 +1,11 @@
 #include "catalogue_routes/page_html.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
@@ -107,6 +109,19 @@ std::string meta_element(const std::string& name, const std::string& content) {
                       "\" content=\"", markup::escape(content), "\">\n");
 }
 
+// Returns the text in the page's language, or else the first one, as web/shop/home.tsx does.
+std::string introduction_text(const PageSettings& settings) {
+  const auto& texts = settings.appearance.introduction;
+  if (texts.contains(settings.language)) return texts.at(settings.language);
+  return texts.empty() ? "" : texts.begin()->second;
+}
+
+std::string logo_element(const PageSettings& settings) {
+  if (!settings.appearance.logo) return "";
+  return absl::StrCat(R"(<img class="logo" alt="" src=")",
+                      markup::escape(settings.site.url.base_path), kLogoPath, "\">");
+}
+
 std::string head_elements(const PageSettings& settings, const HtmlPage& page) {
   const Site& site = settings.site;
   const std::string description =
@@ -130,6 +145,8 @@ std::string head_elements(const PageSettings& settings, const HtmlPage& page) {
             meta_element("og:image:width", std::to_string(page.image->width)) +
             meta_element("og:image:height", std::to_string(page.image->height));
   }
+  if (const auto& colour = settings.appearance.colour)
+    html += "<style>" + colour_style(*colour) + "</style>\n";
   return html + page.head_html;
 }
 
@@ -242,6 +259,17 @@ std::string legal_link(const std::string& url, const std::string& text_html, boo
 
 }  // namespace
 
+std::string colour_style(uint32_t colour) {
+  const auto linear = [&](int shift) {
+    const double value = ((colour >> shift) & 0xff) / 255.0;
+    return value <= 0.04045 ? value / 12.92 : std::pow((value + 0.055) / 1.055, 2.4);
+  };
+  const double luminance = 0.2126 * linear(16) + 0.7152 * linear(8) + 0.0722 * linear(0);
+  const bool black_is_better = (luminance + 0.05) / 0.05 > 1.05 / (luminance + 0.05);
+  return absl::StrFormat(":root{--brand:#%06x;--on-brand:%s}", colour,
+                         black_is_better ? "#000" : "#fff");
+}
+
 std::string book_page_path(const std::string& book_id) {
   return "/books/" + http::percent_encode(book_id);
 }
@@ -273,7 +301,9 @@ HtmlPage book_html(const PageSettings& settings, const catalogue::Book& book,
 HtmlPage book_list_html(const PageSettings& settings, const std::string& title,
                         std::span<const catalogue::ListedBook> books,
                         const std::string& next_path) {
-  std::string html = text_element("h1", title.empty() ? settings.site.name : title) + "<ul>";
+  const std::string introduction = title.empty() ? introduction_text(settings) : "";
+  std::string html = text_element("h1", title.empty() ? settings.site.name : title) +
+                     text_element("p", introduction) + "<ul>";
   for (const auto& [book, revision] : books) {
     absl::StrAppend(&html, "<li>", link_element(settings, book_page_path(book.id), book.title),
                     text_element("p", join_facts({absl::StrJoin(book.authors, ", "),
@@ -283,7 +313,8 @@ HtmlPage book_list_html(const PageSettings& settings, const std::string& title,
   html += "</ul>";
   if (!next_path.empty())
     html += "<p>" + link_element(settings, next_path, settings.message("static.more")) + "</p>";
-  return {.title = title, .content_html = std::move(html)};
+  return {
+      .title = title, .description = page_summary(introduction), .content_html = std::move(html)};
 }
 
 HtmlPage notice_html(const PageSettings& settings, const std::string& key) {
@@ -297,6 +328,7 @@ std::string render_html(const std::string& html_template, const PageSettings& se
       html_template,
       {{"{{language}}", markup::escape(settings.language)},
        {"{{name}}", markup::escape(settings.site.name)},
+       {"{{logo}}", logo_element(settings)},
        {"{{base}}", settings.site.url.base_path},
        {"{{head}}", head_elements(settings, page)},
        {"{{content}}",

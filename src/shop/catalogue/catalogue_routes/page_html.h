@@ -30,6 +30,7 @@ struct PageSettings {
   Site site;             // With an origin.
   std::string language;  // Of `messages`.
   const Messages& messages;
+  const shop::Appearance& appearance;
 
   // Returns the message, or an empty string if there is none.
   std::string message(const std::string& key) const;
@@ -48,6 +49,12 @@ struct HtmlPage {
   bool needs_script = true;  // Adds a request to turn on JavaScript.
 };
 
+inline constexpr char kLogoPath[] = "/logo";  // Without the base path.
+
+// Returns the style sheet that render_html() embeds for the shop's colour, 0xRRGGBB. Text on that
+// colour is black or white, of which the better has a contrast above 4.5:1 (WCAG 2.2, 1.4.3).
+std::string colour_style(uint32_t colour);
+
 // Returns the path of a book's web page, without the base path.
 std::string book_page_path(const std::string& book_id);
 
@@ -55,7 +62,8 @@ std::string book_page_path(const std::string& book_id);
 HtmlPage book_html(const PageSettings& settings, const catalogue::Book& book,
                    std::optional<int64_t> available);
 
-// Returns a page that links to `books` and, unless it is empty, to `next_path`.
+// Returns a page that links to `books` and, unless it is empty, to `next_path`. Without a `title`,
+// it is the home page and has the shop's introduction.
 HtmlPage book_list_html(const PageSettings& settings, const std::string& title,
                         std::span<const catalogue::ListedBook> books, const std::string& next_path);
 
@@ -74,7 +82,7 @@ std::string legal_page_path(const std::string& id);
 std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const shop::Settings& shop,
                                         const std::string& id, const http::Request& request);
 
-// Replaces {{language}}, {{name}}, {{base}}, {{head}} and {{content}} in `html_template`.
+// Replaces {{language}}, {{name}}, {{logo}}, {{base}}, {{head}} and {{content}} in `html_template`.
 std::string render_html(const std::string& html_template, const PageSettings& settings,
                         const HtmlPage& page);
 

@@ -2,12 +2,14 @@
 
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "api/request_headers.h"
 #include "base/bytes.h"
 #include "catalogue/store.h"
 #include "catalogue_routes/book_search.h"
 #include "catalogue_routes/routes.h"
+#include "crypto/hash.h"
 #include "http/accept.h"
 #include "http/cross_origin.h"
 #include "http/forwarding_exchange.h"
@@ -44,23 +46,27 @@ Site site_for(const Storefront& storefront, const http::Request& request) {
   return site;
 }
 
-// Returns the Content-Security-Policy `policy` with the sources that Stripe.js, the Payment Element
-// and 3-D Secure need (https://docs.stripe.com/security/guide#content-security-policy). It omits
-// those for the Address Element and for Link, which the shop does not use.
-std::string with_stripe_sources(std::string_view policy) {
-  constexpr std::pair<std::string_view, std::string_view> kSources[] = {
-      {"script-src ", "https://js.stripe.com https://*.js.stripe.com "},
-      {"connect-src ", "https://api.stripe.com "},
-      {"frame-src ", "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com "}};
-  std::string result(policy);
-  for (const auto& [directive, sources] : kSources) {
-    if (const size_t at = result.find(directive); at != std::string::npos) {
-      result.insert(at + directive.size(), sources);
-    } else {
-      result.append("; ").append(directive).append(sources).pop_back();
-    }
+// Adds `sources` to a directive of the response's Content-Security-Policy.
+void allow_sources(http::Response& response, const std::string& directive,
+                   const std::string& sources) {
+  constexpr char kHeader[] = "Content-Security-Policy";
+  std::string policy(response.headers.get(kHeader));
+  if (const size_t at = policy.find(directive + " "); at != std::string::npos) {
+    policy.insert(at + directive.size(), " " + sources);
+  } else {
+    absl::StrAppend(&policy, "; ", directive, " ", sources);
   }
-  return result;
+  response.headers.set(kHeader, policy);
+}
+
+// Allows the sources that Stripe.js, the Payment Element and 3-D Secure need
+// (https://docs.stripe.com/security/guide#content-security-policy). It omits those for the Address
+// Element and for Link, which the shop does not use.
+void allow_stripe(http::Response& response) {
+  const std::string scripts = "https://js.stripe.com https://*.js.stripe.com";
+  allow_sources(response, "script-src", scripts);
+  allow_sources(response, "connect-src", "https://api.stripe.com");
+  allow_sources(response, "frame-src", scripts + " https://hooks.stripe.com");
 }
 
 // Builds the responses to one request for a page.
@@ -81,9 +87,11 @@ class PageResponder {
     response.headers.set("Vary", "Accept-Language");
     // A shopper reaches the checkout from any page of the shop without loading a new document.
     if (storefront_.payment_provider != shop::PaymentProvider::kSandbox &&
-        !pattern.starts_with("/console")) {
-      constexpr char kPolicy[] = "Content-Security-Policy";
-      response.headers.set(kPolicy, with_stripe_sources(pages_.headers.get(kPolicy)));
+        !pattern.starts_with("/console"))
+      allow_stripe(response);
+    if (const auto& colour = shop_->appearance.colour) {
+      const std::string hash = absl::Base64Escape(crypto::sha256(colour_style(*colour)));
+      allow_sources(response, "style-src", "'sha256-" + hash + "'");
     }
     return site_response(storefront_, request_, std::move(response));
   }
@@ -97,12 +105,14 @@ class PageResponder {
     for (const auto& entry : pages_.messages) languages.push_back(entry.first);
     const std::string language =
         http::preferred_language(request_.headers, languages).value_or(kDefaultPageLanguage);
-    return {site_for(storefront_, request_), language, pages_.messages.at(language)};
+    return {site_for(storefront_, request_), language, pages_.messages.at(language),
+            shop_->appearance};
   }
 
   const Storefront& storefront_;
   const WebPages& pages_;
   const http::Request& request_;
+  const std::shared_ptr<const shop::Settings> shop_ = storefront_.settings.current();
   const PageSettings settings_;
 };
 
@@ -357,6 +367,25 @@ http::Response get_robots(const Storefront& storefront, api::Call& call) {
   return site_response(storefront, call.request(), http::text_response(200, text));
 }
 
+constexpr api::Route kLogo{
+    .method = "GET",
+    .path = kLogoPath,
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kBrowse,
+    .dispatch = api::Dispatch::kNone,
+    .responses = {{.media = {"image/svg+xml", "image/png", "image/jpeg", "image/webp"}}},
+};
+http::Response get_logo(const Storefront& storefront, api::Call& call) {
+  const auto settings = storefront.settings.current();
+  const std::optional<shop::Logo>& logo = settings->appearance.logo;
+  if (!logo) return http::text_response(404, "The shop has no logo.\n");
+  http::Response response = http::text_response(200, logo->bytes, logo->content_type);
+  // An SVG file that is opened as a page must not run scripts in the shop's origin.
+  response.headers.set("Content-Security-Policy",
+                       "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox");
+  return site_response(storefront, call.request(), std::move(response));
+}
+
 }  // namespace
 
 void add_page_routes(api::Routes& routes, const Storefront& storefront,
@@ -375,6 +404,7 @@ void add_page_routes(api::Routes& routes, const Storefront& storefront,
                  [route, sources](api::Call& call) { return get_plain_page(*sources, call); });
     }
   }
+  routes.add(kLogo, get_logo, storefront);
   routes.add(kRobots, get_robots, storefront);
   routes.add(kSitemap, get_sitemap, storefront);
 }

@@ -31,7 +31,7 @@ struct Storefront {
 };
 
 // Adds the web pages (docs/adr/0086), of which the home page and the book pages contain data from
-// the catalogue. Also adds GET /robots.txt (RFC 9309) and GET /sitemap.xml
+// the catalogue. Also adds GET /logo, GET /robots.txt (RFC 9309) and GET /sitemap.xml
 // (https://www.sitemaps.org/protocol.html), an index of the sitemaps /sitemap.xml?page=N with at
 // most 5,000 books each.
 void add_page_routes(api::Routes& routes, const Storefront& storefront,

@@ -27,7 +27,8 @@ class StorefrontTest : public ApiTest {
     auto pages = std::make_shared<catalogue_routes::WebPages>();
     pages->headers = {{"Content-Security-Policy", "script-src 'self'"}};
     for (const char* pattern : {"/", "/books/{id}", "/cart", "/legal/{id}"})
-      pages->templates[pattern] = "<html lang={{language}}>{{head}}<main>{{content}}</main>";
+      pages->templates[pattern] =
+          "<html lang={{language}}>{{head}}{{logo}}<main>{{content}}</main>";
     pages->templates["/console"] = "{{name}} console at {{base}}";
     pages->messages = {{"en", {{"static.in_stock", "In stock"}}},
                        {"de", {{"static.in_stock", "Auf Lager"}}}};
@@ -229,6 +230,35 @@ TEST_F(StorefrontTest, LegalPagesFollowTheSettingsAndLanguageAndAreLinkedBelowTh
   // This route has the fixture's own site. The suite `stripe` checks it with a base path.
   EXPECT_EQ(shop.at("legal_pages").at(1).at("url"), "/legal/terms");
   EXPECT_EQ(json::write(shop.at("payment")), R"({"provider":"sandbox"})");
+}
+
+TEST_F(StorefrontTest, PagesShowTheLogoColourAndIntroduction) {
+  EXPECT_EQ(get("/logo").status, 404);
+  EXPECT_THAT(get("/").body, Not(::testing::AnyOf(HasSubstr("<style"), HasSubstr("<img"))));
+  shop::Settings settings = free_delivery_settings();
+  settings.appearance = {
+      shop::Logo{"image/svg+xml", "<svg/>"}, 0x005c4a, {{"de", "Hallo"}, {"en", "<Hello>"}}};
+  platform_->settings.use(settings);
+  const http::Response page = get("/");
+  for (const char* part : {"src=\"/shop/logo\"", "&lt;Hello&gt;</p>",
+                           "<style>:root{--brand:#005c4a;--on-brand:#fff}</style>"})
+    EXPECT_THAT(page.body, HasSubstr(part));
+  EXPECT_THAT(std::string(page.headers.get("Content-Security-Policy")),
+              HasSubstr("style-src 'sha256-jB4QT6+aXt+JRLWCHM57JfWCtz7qhsh3Ym5AUmrof8I='"));
+  const http::Response logo = get("/logo");
+  EXPECT_EQ(logo.body, "<svg/>");
+  EXPECT_THAT(std::string(logo.headers.get("Content-Security-Policy")), HasSubstr("sandbox"));
+  const json::Value shop = json::parse(get("/v1/shop").body).value();
+  EXPECT_EQ(shop.at("logo_url"), "/logo");
+  EXPECT_EQ(shop.at("colour"), "#005c4a");
+  EXPECT_EQ(shop.at("introduction").at("de"), "Hallo");
+}
+
+TEST(ColourStyle, TextHasTheColourWithMoreContrast) {
+  for (const uint32_t dark : {0x000000u, 0x0000ffu, 0x757575u})
+    EXPECT_THAT(catalogue_routes::colour_style(dark), HasSubstr("--on-brand:#fff"));
+  for (const uint32_t light : {0x767676u, 0xff0000u, 0x00a000u, 0xffffffu})
+    EXPECT_THAT(catalogue_routes::colour_style(light), HasSubstr("--on-brand:#000"));
 }
 
 TEST_F(StorefrontTest, ApiReturnsPathsBelowTheBasePath) {

@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "absl/strings/str_format.h"
 #include "api/static_response.h"
 #include "base/status.h"
 #include "catalogue/price.h"
@@ -78,13 +79,19 @@ json::Object shop_json(const catalogue_routes::Storefront& storefront,
   const bool sandbox = storefront.payment_provider == shop::PaymentProvider::kSandbox;
   json::Object payment{{"provider", sandbox ? "sandbox" : "stripe"}};
   if (!sandbox) payment["publishable_key"] = publishable_key;
-  return {{"seller", documents::seller_json(settings->seller)},
-          {"example", settings->example},
-          {"prices_include_tax", settings->prices_include_tax},
-          {"time_zone", settings->time_zone},
-          {"countries", std::move(countries)},
-          {"legal_pages", std::move(pages)},
-          {"payment", std::move(payment)}};
+  json::Object body{{"seller", documents::seller_json(settings->seller)},
+                    {"example", settings->example},
+                    {"prices_include_tax", settings->prices_include_tax},
+                    {"time_zone", settings->time_zone},
+                    {"countries", std::move(countries)},
+                    {"legal_pages", std::move(pages)},
+                    {"payment", std::move(payment)}};
+  const auto& [logo, colour, introduction] = settings->appearance;
+  if (logo) body["logo_url"] = storefront.site.url.base_path + catalogue_routes::kLogoPath;
+  if (colour) body["colour"] = absl::StrFormat("#%06x", *colour);
+  json::Object& texts = body["introduction"].emplace_object();
+  for (const auto& [language, text] : introduction) texts[language] = text;
+  return body;
 }
 
 constexpr api::Route kGetShop{
@@ -94,8 +101,8 @@ constexpr api::Route kGetShop{
     .tag = "orders",
     .summary = "Get the seller and the shop's settings",
     .description =
-        "Returns who sells, to which countries, the legal pages, and how a client collects the "
-        "card.",
+        "Returns who sells, to which countries, the legal pages, the shop's appearance, and how a "
+        "client collects the card.",
     .caller = api::Caller::kAnyone,
     .limit = api::Limit::kBrowse,
     .dispatch = api::Dispatch::kNone,

@@ -25,6 +25,8 @@ namespace fs = std::filesystem;
 
 constexpr size_t kSavedBytesMax = size_t{32} << 20;
 constexpr char kSavedConfig[] = "bookstore.toml";
+// As in shop/settings/settings_file.cc.
+constexpr std::string_view kLogoNames[] = {"logo.svg", "logo.png", "logo.jpg", "logo.webp"};
 
 constexpr char kCreateSavedFiles[] =
     "CREATE TABLE IF NOT EXISTS public.bookstore_files ("
@@ -67,12 +69,13 @@ class FileCollector {
     if (error) error_.Update(absl::UnavailableError(folder.string() + ": " + error.message()));
   }
 
-  // The legal pages are named PAGE.LANGUAGE.md.
-  void add_legal_pages(const fs::path& name, const fs::path& folder) {
+  // Adds the legal pages, which are named PAGE.LANGUAGE.md, and the logo.
+  void add_shop_files(const fs::path& name, const fs::path& folder) {
     std::error_code error;
     for (fs::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
       const fs::path& file = entry->path();
-      if (file.extension() == ".md" && file.stem().has_extension())
+      const bool is_logo = std::ranges::count(kLogoNames, file.filename().string()) > 0;
+      if (is_logo || (file.extension() == ".md" && file.stem().has_extension()))
         add_if_present(name / file.filename(), file);
     }
   }
@@ -164,7 +167,7 @@ absl::StatusOr<SavedFiles> collect_state_files(const StateDir& state, const Sett
     // The other folders hold embedding models, which are too large.
     if (option == "templates") collector.add_folder(name, source);
     if (option == "shop-settings")
-      collector.add_legal_pages(name.parent_path(), fs::absolute(source).parent_path());
+      collector.add_shop_files(name.parent_path(), fs::absolute(source).parent_path());
   }
   // A damaged key must not replace the saved one.
   BOOKSTORE_ASSIGN_OR_RETURN(const keys::PlatformKey key,

@@ -17,7 +17,7 @@ class SavedFilesTest : public testing::Test {
     fs::create_directories(original_.path());
     fs::create_directories(copy_.path());
     for (const char* name : {"platform.key", "fraud.key", "admin.token", "shop.toml", "terms.en.md",
-                             "smtp", "unrelated"})
+                             "logo.png", "smtp", "unrelated"})
       EXPECT_TRUE(ensure_key_file(original_.path() / name).ok());
     for (const auto& [name, values] : settings_)
       EXPECT_TRUE(update_config(original_, {{name, values}}).ok());
@@ -44,6 +44,7 @@ TEST_F(SavedFilesTest, InstalledOptionsNameTheCopiesAndNoRepository) {
             base::read_file(original_.key_file()).value());
   EXPECT_EQ(fs::status(shop / "terms.en.md").permissions(), fs::perms(0644));
   EXPECT_EQ(fs::status(password).permissions(), fs::perms(0600));
+  EXPECT_TRUE(fs::exists(shop / "logo.png"));
   EXPECT_FALSE(fs::exists(shop / "unrelated"));
 }
 

@@ -13,7 +13,7 @@ configure_file(example_files.cc.in example_files.cc @ONLY)
 bookstore_library(NAME shop_settings LAYER 3
   HDRS field.h settings_file.h
   SRCS field.cc settings_file.cc "${CMAKE_CURRENT_BINARY_DIR}/example_files.cc"
-  DEPS base catalogue_core i18n markup money shop_core validation
+  DEPS base catalogue_core covers_core i18n markup money shop_core validation
   EXTERNAL absl toml)
 
 bookstore_test(NAME shop_settings_test LABELS fast pure DEPS shop_settings validation

@@ -14,8 +14,6 @@
 namespace bookstore::shop {
 namespace {
 
-constexpr size_t kTextBytesMax = 300;
-
 std::string list_of(const auto& names) {
   return absl::StrJoin(names, ", ", [](std::string* out, std::string_view name) { *out += name; });
 }
@@ -91,13 +89,13 @@ int64_t Field::integer(int64_t min, int64_t max) const {
   return min;
 }
 
-std::string Field::text() const {
+std::string Field::text(size_t bytes_max) const {
   const std::string raw = present() ? node_->value_exact<std::string>().value_or("") : "";
   const std::string line = base::clean_text(raw);
   const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
-  if (!line.empty() && line.size() <= kTextBytesMax && std::ranges::none_of(raw, is_control))
+  if (!line.empty() && line.size() <= bytes_max && std::ranges::none_of(raw, is_control))
     return line;
-  expected(absl::StrCat("one line of text in quotes, of 1 to ", kTextBytesMax, " bytes"));
+  expected(absl::StrCat("one line of text in quotes, of 1 to ", bytes_max, " bytes"));
   return "";
 }
 

@@ -39,8 +39,8 @@ class Field {
 
   bool flag() const;
   int64_t integer(int64_t min, int64_t max) const;
-  // Returns one line of 1 to 300 bytes.
-  std::string text() const;
+  // Returns one line of 1 to `bytes_max` bytes.
+  std::string text(size_t bytes_max = 300) const;
   std::string choice(const std::vector<std::string_view>& choices) const;
   // Returns a quoted decimal number such as "3.95", multiplied by 10^`decimals`. TOML's own
   // fractions are binary floating-point numbers, so they are rejected.

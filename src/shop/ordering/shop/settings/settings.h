@@ -80,6 +80,18 @@ struct LegalText {
   std::string markdown = {};  // As the owner wrote it.
 };
 
+struct Logo {
+  std::string content_type;
+  std::string bytes;
+};
+
+// How the shop's pages look. Every part is optional.
+struct Appearance {
+  std::optional<Logo> logo = {};
+  std::optional<uint32_t> colour = {};                   // 0xRRGGBB
+  std::map<std::string, std::string> introduction = {};  // Plain text by ISO 639 language.
+};
+
 struct Settings {
   bool example = false;  // These are the example settings, which must not take real money.
   Seller seller;
@@ -93,6 +105,7 @@ struct Settings {
   std::map<std::string, std::vector<LegalText>> legal_pages = {};
   std::string time_zone = "UTC";  // An IANA name. Defines the shop's days.
   bool mail_paid_orders = true;   // The seller gets an e-mail for each paid order.
+  Appearance appearance = {};
 };
 
 struct Destination {

@@ -12,6 +12,7 @@
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/price.h"
+#include "covers/image_info.h"
 #include "i18n/locale_data.h"
 #include "markup/markdown.h"
 #include "money/money.h"
@@ -27,7 +28,8 @@ constexpr size_t kOwnerFileBytesMax = 256 * 1024;
 constexpr size_t kEntriesMax = 400;  // Of a list of zones, countries, currencies or rates.
 constexpr size_t kTaxRatesMax = 2'000;
 constexpr size_t kAddressLinesMax = 6;
-constexpr size_t kLegalLanguagesMax = 8;
+constexpr size_t kLanguagesMax = 8;
+constexpr size_t kIntroductionBytesMax = 1'000;
 constexpr int64_t kDeliveryDaysMax = 365;
 // A line of a legal page that is at least this long does not equal the example's by chance.
 constexpr size_t kCopiedLineBytesMin = 60;
@@ -35,6 +37,11 @@ constexpr size_t kCopiedLineBytesMin = 60;
 void check_country(const Field& field, const std::string& code) {
   if (validation::country_code(code) != validation::CountryCode::kAssigned)
     field.fail("'" + code + "' is not a country; use its ISO 3166-1 code, such as DE or GB");
+}
+
+void check_language(const Field& field, const std::string& code) {
+  if (code.size() < 2 || code.size() > 3 || !std::ranges::all_of(code, absl::ascii_islower))
+    field.fail("must be an ISO 639 language code, such as \"en\" or \"de\"");
 }
 
 Seller read_seller(const Field& field) {
@@ -226,14 +233,56 @@ void read_tax_rates(const Field& groups, Settings& settings) {
 std::vector<std::string> read_legal_languages(const Field& field) {
   if (!field.present()) return {"en"};
   std::vector<std::string> languages;
-  for (const Field& entry : field.elements(kLegalLanguagesMax)) {
+  for (const Field& entry : field.elements(kLanguagesMax)) {
     const std::string code = entry.text();
-    if (code.size() < 2 || code.size() > 3 || !std::ranges::all_of(code, absl::ascii_islower))
-      entry.fail("must be an ISO 639 language code, such as \"en\" or \"de\"");
+    check_language(entry, code);
     if (std::ranges::count(languages, code) > 0) entry.fail("is repeated; list it only once");
     languages.push_back(code);
   }
   return languages;
+}
+
+std::optional<Logo> read_logo(const Field& field, const fs::path& folder, const FileReader& read) {
+  // The names are fixed, so that a backup finds the file and no other file can be published.
+  const std::vector<std::string_view> names = {"logo.svg", "logo.png", "logo.jpg", "logo.webp"};
+  const std::string name = field.choice(names);
+  if (std::ranges::count(names, name) == 0) return std::nullopt;
+  const auto bytes = read(folder / name);
+  if (!bytes.ok()) {
+    field.fail(base::str(bytes.status().message()));
+    return std::nullopt;
+  }
+  if (const auto image = covers::read_image_info(*bytes))
+    return Logo{std::string(image->content_type), *bytes};
+  // Browsers do not show an SVG file without its namespace.
+  if (bytes->find("http://www.w3.org/2000/svg") != std::string::npos)
+    return Logo{"image/svg+xml", *bytes};
+  field.fail(name + " is not an SVG, PNG, JPEG or WebP image");
+  return std::nullopt;
+}
+
+uint32_t read_colour(const Field& field) {
+  const std::string text = field.text();
+  if (text.size() == 7 && text[0] == '#' &&
+      std::ranges::all_of(text.substr(1), absl::ascii_isxdigit))
+    return static_cast<uint32_t>(std::stoul(text.substr(1), nullptr, 16));
+  field.fail("must be # and six hexadecimal digits, such as \"#1f5c4a\"");
+  return 0;
+}
+
+Appearance read_appearance(const Field& root, const fs::path& folder, const FileReader& read) {
+  Appearance appearance;
+  if (root["logo"].present()) appearance.logo = read_logo(root["logo"], folder, read);
+  if (root["colour"].present()) appearance.colour = read_colour(root["colour"]);
+  const Field introduction = root["introduction"];
+  if (!introduction.present()) return appearance;
+  if (!introduction.is_table())
+    introduction.fail("must name its language, as in introduction.en = \"Welcome\"");
+  for (const Field& text : introduction.members(kLanguagesMax)) {
+    check_language(text, text.key());
+    appearance.introduction[text.key()] = text.text(kIntroductionBytesMax);
+  }
+  return appearance;
 }
 
 void check_seller_is_real(const Field& root, const Settings& settings) {
@@ -338,7 +387,8 @@ absl::StatusOr<Settings> read_settings(const fs::path& file, PaymentProvider pro
   absl::Status error;
   const Field root(document, name, error);
   root.allow_keys({"example", "prices_include_tax", "time_zone", "mail_paid_orders",
-                   "legal_languages", "seller", "zones", "tax_rates"});
+                   "legal_languages", "logo", "colour", "introduction", "seller", "zones",
+                   "tax_rates"});
   Settings settings{.example = root["example"].present() && root["example"].flag(),
                     .seller = read_seller(root["seller"]),
                     .prices_include_tax = root["prices_include_tax"].flag()};
@@ -348,6 +398,7 @@ absl::StatusOr<Settings> read_settings(const fs::path& file, PaymentProvider pro
         "must be an IANA name, such as \"Europe/Berlin\" or \"America/New_York\"");
   if (root["mail_paid_orders"].present())
     settings.mail_paid_orders = root["mail_paid_orders"].flag();
+  settings.appearance = read_appearance(root, file.parent_path(), read);
   if (live && error.ok()) check_seller_is_real(root, settings);
   const std::vector<std::string> languages = read_legal_languages(root["legal_languages"]);
   for (const Field& zone : root["zones"].elements(kEntriesMax))

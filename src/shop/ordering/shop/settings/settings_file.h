@@ -10,7 +10,7 @@
 #include "shop/payment_provider.h"
 #include "shop/settings/settings.h"
 
-// Reads the settings file (docs/selling.md) and the legal pages beside it. Thread-safe.
+// Reads the settings file (docs/selling.md) and the legal pages and logo beside it. Thread-safe.
 namespace bookstore::shop {
 
 // Returns the contents of a file, or NotFound if it does not exist.

@@ -83,6 +83,18 @@ TEST_F(SettingsFile, RegionalRateMatchesEverySpellingAndNeedsAKnownRegion) {
   EXPECT_FALSE(needs_region(settings, settings.zones[0], {"EE", ""}));
 }
 
+TEST_F(SettingsFile, AppearanceIsReadAndTheLogoMustBeAnImage) {
+  edit("[seller]",
+       "logo = \"logo.svg\"\ncolour = \"#1F5c4a\"\nintroduction.et = \"Tere\"\n[seller]");
+  files_["logo.svg"] = "<svg xmlns='http://www.w3.org/2000/svg'/>";
+  const Appearance appearance = read().value().appearance;
+  EXPECT_EQ(appearance.logo.value().content_type, "image/svg+xml");
+  EXPECT_EQ(appearance.colour, 0x1f5c4au);
+  EXPECT_EQ(appearance.introduction.at("et"), "Tere");
+  files_["logo.svg"] = "<html>";
+  EXPECT_THAT(live_error(), StartsWith("shop.toml:2: logo: logo.svg is not"));
+}
+
 TEST_F(SettingsFile, ErrorNamesTheLineAndField) {
   const std::string price = "zones[0].methods[0].prices.";
   const std::string second_zone = "[[zones]]\nname = \"far\"\ncountries = [\"US\"]\n[[tax_rates]]";
@@ -119,6 +131,11 @@ TEST_F(SettingsFile, ErrorNamesTheLineAndField) {
        "20: tax_rates[0].percent.US-NY: would never apply"},
       {"US-NY", "US-XX", "19: tax_rates[0].percent.US-XX: unknown region"},
       {"US = ", "US-ny = ", "19: tax_rates[0].percent.US-ny: another rate"},
+      {"[seller]", "colour = \"#12345}\"\n[seller]", "2: colour: must be # and six"},
+      {"[seller]", "logo = \"../admin.token\"\n[seller]", "2: logo: must be one of"},
+      {"[seller]", "logo = \"logo.png\"\n[seller]", "2: logo: missing"},
+      {"[seller]", "introduction = \"Hi\"\n[seller]", "2: introduction: must name its language"},
+      {"[seller]", "introduction.english = \"Hi\"\n[seller]", "2: introduction.english: must be"},
       {"[seller]", "legal_languages = [\"../x\"]\n[seller]", "2: legal_languages[0]"}};
   for (const auto& [from, to, error] : cases) {
     edit(from, to);

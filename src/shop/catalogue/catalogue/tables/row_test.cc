@@ -154,5 +154,12 @@ TEST(TableRow, SpreadsheetErrorIsNotPublished) {
   EXPECT_EQ(book_of("title,author,price", "#N/A,#REF!,5"), book_of("price", "5"));
 }
 
+TEST(TableRow, EmptyCellClearsItsFieldOnlyInAnExport) {
+  const std::string names = "authors,condition,supplier_availability,other_titles";
+  EXPECT_TRUE(row_of(read_one(names, ",,out_of_print,")).replaced.empty());
+  EXPECT_TRUE(row_of(read_one(names + ",exported_stock", ",,out_of_print,,1"))
+                  .replaced.contains(Field::kAuthors));
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue

@@ -2,12 +2,15 @@
 // gRPC.
 #include <sys/stat.h>
 
+#include "base/concurrency/periodic_task.h"
 #include "base/installation.h"
+#include "catalogue/store.h"
 #include "configuration/option_table.h"
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
 #include "going_live/going_live.h"
 #include "http/server.h"
+#include "i18n/locale_data.h"
 #include "keys/platform_key.h"
 #include "orchestrator/backends.h"
 #include "orchestrator/gateway/base_path.h"
@@ -35,6 +38,18 @@ void export_supervisor_heartbeat(const std::string& logs, bookstore::telemetry::
   metrics.export_gauge("bookstore_supervisor_heartbeat_timestamp_seconds",
                        "Unix time at which the supervisor last ran; it runs every second.", {},
                        heartbeat_seconds);
+}
+
+// Copies the offset of the shop's time zone to the database, and returns the delay until the next
+// copy. Repeating it covers changed settings, daylight saving time and failed attempts.
+bookstore::base::DurationMs publish_utc_offset(const std::string& zone,
+                                               bookstore::postgres::Pool& pool) {
+  using namespace bookstore;
+  catalogue::Store(pool)
+      .set_utc_offset(i18n::utc_offset_ms(zone, pool.clock().wall_ms()),
+                      base::Deadline::after(pool.clock(), 1'000))
+      .IgnoreError();
+  return 5'000;
 }
 
 }  // namespace
@@ -103,6 +118,10 @@ int main(int argc, char** argv) {
     return token.status();
   });
   process.readiness().add_warning("admin_token", [&token_watch] { return token_watch.issue(); });
+  base::PeriodicTask utc_offset;
+  utc_offset.start({.thread_name = "utc-offset"}, [&](const std::stop_token&) {
+    return publish_utc_offset(options.runner.settings->current()->time_zone, backends.pool);
+  });
   backends.forced_breakers.start_polling();
   backends.export_metrics(process.metrics());
   export_supervisor_heartbeat(values.text("logs"), process.metrics());

@@ -290,6 +290,33 @@ END $$;
 
 -- Books.
 
+-- The current offset of the shop's time zone, which the orchestrator copies from the shop settings.
+-- A name would not do, because PostgreSQL may know other zones than ICU. No row means UTC.
+CREATE TABLE catalogue.utc_offset (
+  only_row  boolean PRIMARY KEY DEFAULT true CHECK (only_row),
+  offset_ms integer NOT NULL
+);
+
+CREATE VIEW catalogue.published_today AS
+  SELECT (now() AT TIME ZONE 'UTC' + coalesce(min(offset_ms), 0) * interval '1 ms')::date AS today
+  FROM catalogue.utc_offset;
+
+-- Returns the date in the shop's time zone. Write (SELECT catalogue.today()) to call it once per
+-- statement instead of once per row.
+CREATE FUNCTION catalogue.today() RETURNS date
+LANGUAGE plpgsql STABLE PARALLEL SAFE AS $$
+BEGIN
+  RETURN (SELECT today FROM catalogue.published_today);
+END $$;
+
+-- Returns the first day of YYYY, YYYY-MM or YYYY-MM-DD, or NULL for other text. It never fails.
+CREATE FUNCTION catalogue.first_day(period text) RETURNS date
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+  SELECT CASE WHEN period ~ '^[1-9][0-9]{3}(-(0[1-9]|1[0-2])(-[0-3][0-9])?)?$' THEN
+    make_date(left(period, 4)::integer, substr(period || '-01', 6, 2)::integer, 1)
+      + (substr(period || '-01-01', 9, 2)::integer - 1) END
+$$;
+
 -- Advances with every change of a book, so one index scan finds the changes since a revision.
 CREATE SEQUENCE catalogue.book_revision;
 
@@ -322,6 +349,15 @@ CREATE TABLE catalogue.book (
   condition         text   NOT NULL DEFAULT 'new',
   condition_note    text   NOT NULL DEFAULT '',
   barcodes          text[] NOT NULL DEFAULT '{}',
+  edition           text   NOT NULL DEFAULT '',
+  page_count        integer CHECK (page_count >= 1),
+  shelf_location    text   NOT NULL DEFAULT '',  -- never shown to shoppers
+  sales_rank        integer CHECK (sales_rank >= 1),  -- 1 sells best
+  staff_pick        boolean NOT NULL DEFAULT false,
+  embargo_date      date,
+  -- The book cannot be bought while this is after catalogue.today().
+  on_sale_date      date   GENERATED ALWAYS AS (coalesce(embargo_date,
+    CASE availability WHEN 'forthcoming' THEN catalogue.first_day(publication_date) END)) STORED,
   plain_title       text   GENERATED ALWAYS AS (catalogue.plain(title)) STORED,
   sort_title        text   COLLATE "C" GENERATED ALWAYS AS (catalogue.sort_title(title, language)) STORED,
   plain_publisher   text   GENERATED ALWAYS AS (catalogue.plain(publisher)) STORED,

@@ -34,11 +34,12 @@ test('a book is added with every field, and every optional field can be cleared'
     'Note on this copy': 'Faded.', Subtitle: 'A Log', Authors: 'Lind, Mara\nIvo Brandt', 'Other titles': 'Gezeiten', Series: 'Charts', Volume: '2',
     'Year first published': '１９９９', Description: 'One.\n\nTwo.', Subjects: 'sea', ISBN: '0-306-40615-2', Language: 'German', 'Publication date': '2020-05',
     Publisher: 'Kestrel', 'Cover URL': 'http://127.0.0.1:1/a.png', 'Other barcodes': '0042', 'Contributor 1': 'Una Holt',
+    'Edition statement': '2nd', Pages: '96', Shelf: 'Attic', 'Sales rank': '7', 'Not for sale before': '2020-05-04',
   };
   await button(page, 'Add a book').click();
   await page.getByRole('button', { name: /^Add a translator/ }).click();
   for (const [label, text] of Object.entries({ ...optional, Id: 'editor-full', Title: 'Tides', 'Currency code': 'kwd', 'Price in KWD': '1,25', 'Current stock count': '4' })) await field(page, label).fill(text);
-  for (const [label, value] of Object.entries({ Condition: 'good', Binding: 'spiral', 'At the supplier': 'forthcoming', 'Role 1': 'editor' })) await field(page, label).selectOption(value);
+  for (const [label, value] of Object.entries({ Condition: 'good', Binding: 'spiral', 'At the supplier': 'forthcoming', 'Role 1': 'editor', 'Staff pick': 'yes' })) await field(page, label).selectOption(value);
   assert.deepEqual(await accessible(page), []);
   await button(page, 'Save').click();
   await page.getByText('Added as editor-full.').waitFor();
@@ -47,11 +48,12 @@ test('a book is added with every field, and every optional field can be cleared'
     ...required, condition: 'good', condition_note: 'Faded.', subtitle: 'A Log', authors: ['Lind, Mara', 'Ivo Brandt'], other_titles: ['Gezeiten'], series: { name: 'Charts', volume: '2' },
     year: 1999, description: 'One.\n\nTwo.', subjects: ['sea'], isbn13: '9780306406157', language: 'de', publication_date: '2020-05', publisher: 'Kestrel',
     cover_url: 'http://127.0.0.1:1/a.png', barcodes: ['0042'], contributors: [{ name: 'Una Holt', role: 'editor' }], binding: 'spiral', supplier_availability: 'forthcoming',
+    edition: '2nd', page_count: 96, shelf_location: 'Attic', sales_rank: 7, embargo_date: '2020-05-04', staff_pick: true,
   });
 
   await button(page, 'Change Tides (used, good)').click();
   for (const label of Object.keys(optional)) await field(page, label).clear();
-  for (const [label, value] of Object.entries({ Condition: 'new', Binding: '', 'At the supplier': '' })) await field(page, label).selectOption(value);
+  for (const [label, value] of Object.entries({ Condition: 'new', Binding: '', 'At the supplier': '', 'Staff pick': '' })) await field(page, label).selectOption(value);
   await button(page, 'Save').click();
   await page.getByRole('status').getByText(/^Tides: /).waitFor();
   assert.deepEqual(await stored(page, 'editor-full'), { ...required, condition: 'new', authors: [], subjects: [], description: '', language: 'und' });

@@ -21,22 +21,25 @@ export const ROLES: Record<Schema<'ContributorRole'>, string> = {
 // Returns " (used, good)" for a used copy and '' for a new book, to follow its title.
 export const conditionSuffix = (condition: Schema<'Condition'> = 'new') => (condition === 'new' ? '' : ` (${CONDITIONS[condition].toLowerCase()})`);
 
-const TEXTS = ['id', 'isbn13', 'title', 'subtitle', 'publisher', 'binding', 'publication_date', 'language', 'description', 'supplier_availability', 'condition', 'condition_note', 'cover_url'] as const;
+const TEXTS = [
+  'id', 'isbn13', 'title', 'subtitle', 'publisher', 'binding', 'publication_date', 'language', 'description', 'supplier_availability', 'condition', 'condition_note', 'cover_url',
+  'edition', 'shelf_location', 'embargo_date',
+] as const;
+const INTEGERS = ['year', 'stock', 'page_count', 'sales_rank'] as const;
 const LISTS = ['authors', 'other_titles', 'subjects', 'barcodes'] as const;
 
 // A field is named by its JSON Pointer, without the first slash. A list has one item per line.
-export type FieldName = typeof TEXTS[number] | typeof LISTS[number] | 'year' | 'stock' | 'series/name' | 'series/volume' | 'price/minor' | 'price/currency';
+export type FieldName = typeof TEXTS[number] | typeof LISTS[number] | typeof INTEGERS[number] | 'staff_pick' | 'series/name' | 'series/volume' | 'price/minor' | 'price/currency';
 export type Texts = Record<FieldName, string>;
 export type FieldErrors = Partial<Record<FieldName | 'contributors', string>>;
 
 export function textsOf(book: BookRecord): Texts {
-  const simple = Object.fromEntries([...TEXTS.map((name) => [name, book[name] ?? '']), ...LISTS.map((name) => [name, book[name]?.join('\n') ?? ''])]) as Texts;
+  const simple = Object.fromEntries([...[...TEXTS, ...INTEGERS].map((name) => [name, `${book[name] ?? ''}`]), ...LISTS.map((name) => [name, book[name]?.join('\n') ?? ''])]) as Texts;
   return {
     ...simple,
     language: simple.language === 'und' ? '' : simple.language,
     condition: simple.condition || 'new',
-    year: `${book.year ?? ''}`,
-    stock: `${book.stock ?? ''}`,
+    staff_pick: book.staff_pick ? 'yes' : '',
     'series/name': book.series?.name ?? '',
     'series/volume': book.series?.volume ?? '',
     'price/minor': book.price.minor > 0 ? plain(book.price) : '',
@@ -59,7 +62,7 @@ export function minorUnits(text: string, currency: string): number | null {
 // Returns the book to send, and the numbers that could not be read. The server validates everything else.
 export function recordOf(texts: Texts, contributors: Contributor[]): { book: BookRecord; errors: FieldErrors } {
   const errors: FieldErrors = {};
-  const integer = (name: 'year' | 'stock') => {
+  const integer = (name: FieldName) => {
     const text = narrow(texts[name]);
     if (text !== '' && !/^-?\d{1,12}$/.test(text)) errors[name] = 'Must be a whole number.';
     return text === '' ? undefined : Number(text);
@@ -70,10 +73,10 @@ export function recordOf(texts: Texts, contributors: Contributor[]): { book: Boo
   const book = {
     ...Object.fromEntries(TEXTS.map((name) => [name, texts[name].trim() || undefined])),
     ...Object.fromEntries(LISTS.map((name) => [name, texts[name].split('\n')])),
+    ...Object.fromEntries(INTEGERS.map((name) => [name, integer(name)])),
     title: texts.title,
     contributors,
-    year: integer('year'),
-    stock: integer('stock'),
+    staff_pick: texts.staff_pick === 'yes',
     series: { name: texts['series/name'], volume: texts['series/volume'] },
     price: { currency, minor: minor ?? 0 },
   };
@@ -85,5 +88,5 @@ export const fieldErrorsOf = (errors: { pointer: string; detail?: string }[]): F
   Object.fromEntries(errors.map(({ pointer, detail = 'Is not valid.' }) => [pointer.slice(1).replace(/\/\d+.*/, ''), detail]));
 
 // Returns a used copy of `book`, without what belongs to one offer: its id, price, note and labels.
-export const usedCopyOf = ({ id, revision, on_hand, committed, available, condition_note, barcodes, supplier_availability, ...book }: BookRecord): BookRecord =>
+export const usedCopyOf = ({ id, revision, on_hand, committed, available, condition_note, barcodes, supplier_availability, shelf_location, staff_pick, ...book }: BookRecord): BookRecord =>
   ({ ...book, condition: 'good', stock: 1, price: { currency: book.price.currency, minor: 0 } });

@@ -116,6 +116,10 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
         {field('condition', 'Condition', { choices: CONDITIONS })}
         {field('condition_note', 'Note on this copy', { rows: 2, wide: true, hint: 'Shoppers see it.' })}
         {field('supplier_availability', 'At the supplier', { choices: AVAILABILITIES })}
+        {field('embargo_date', 'Not for sale before', { type: 'date', hint: 'The day on which an embargo ends.' })}
+        {field('shelf_location', 'Shelf', { hint: 'For the pick list. Shoppers do not see it.' })}
+        {field('staff_pick', 'Staff pick', { choices: { '': 'No', yes: 'Yes' }, hint: 'Shown on the home page.' })}
+        {field('sales_rank', 'Sales rank', { inputMode: 'numeric', hint: '1 sells best.' })}
         {adding && field('id', 'Id', { hint: 'Leave empty to generate one.' })}
       </Group>
       <Group name="Work">
@@ -134,6 +138,8 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
         {field('binding', 'Binding', { choices: BINDINGS })}
         {field('language', 'Language', { hint: 'Such as en or English.' })}
         {field('publication_date', 'Publication date', { hint: 'YYYY, YYYY-MM or YYYY-MM-DD.' })}
+        {field('edition', 'Edition statement', { hint: 'Such as 2nd, revised.' })}
+        {field('page_count', 'Pages', { inputMode: 'numeric' })}
         {field('publisher', 'Publisher', { wide: true })}
         {field('cover_url', 'Cover URL', { inputMode: 'url', wide: true, hint: 'The image is downloaded after saving.' })}
         {field('barcodes', 'Other barcodes', { ...lines, wide: true })}

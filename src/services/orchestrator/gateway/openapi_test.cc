@@ -292,6 +292,8 @@ TEST(OpenApi, BookAndSuggestionMatchSchemas) {
   catalogue::Book book;
   book.isbn13 = "9780000000002";
   book.year = 1965;
+  book.page_count = 412;
+  book.edition = book.on_sale_date = "x";
   book.cover = {"0123456789abcdef0123456789abcdef", 300, 450};
   book.subtitle = book.publisher = book.series = book.publication_date = book.condition_note = "x";
   book.other_titles = book.barcodes = {"x"};

@@ -88,6 +88,14 @@ struct Book {
   std::string condition_note = {};
   // Numbers on the book other than its ISBN, such as a UPC, an ISSN, an ASIN or the shop's label.
   std::vector<std::string> barcodes = {};
+  std::string edition = {};  // A statement such as "2nd, revised", or only a number.
+  std::optional<int32_t> page_count = {};
+  std::string shelf_location = {};         // Never shown to shoppers.
+  std::optional<int32_t> sales_rank = {};  // 1 sells best.
+  bool staff_pick = false;
+  std::string embargo_date = {};  // The first day of sale: YYYY-MM-DD.
+  // Set only while the book may not be sold yet: YYYY-MM-DD. The database derives it on reading.
+  std::string on_sale_date = {};
   friend bool operator==(const Book&, const Book&) = default;
 };
 

@@ -32,6 +32,15 @@ absl::StatusOr<std::optional<EditableBook>> editable_of(
   });
 }
 
+// Clears the fields that are often edited and add no words to the search vocabulary.
+Book searched_part(Book book) {
+  book.price = {};
+  book.shelf_location = book.embargo_date = book.on_sale_date = "";
+  book.sales_rank.reset();
+  book.staff_pick = false;
+  return book;
+}
+
 // The caller holds the import lock. `before` is empty for a new book.
 absl::StatusOr<EditResult> write_edit(postgres::Transaction& transaction, BookRow row,
                                       const EditableBook& before) {
@@ -48,9 +57,7 @@ absl::StatusOr<EditResult> write_edit(postgres::Transaction& transaction, BookRo
   BOOKSTORE_ASSIGN_OR_RETURN(auto after,
                              editable_of(transaction.query(editable_statement(), {id})));
   if (!after) return EditResult{EditResult::Outcome::kNoSuchBook};
-  Book repriced = before.listed.book;
-  repriced.price = row.book.price;
-  const bool text_changed = repriced != after->listed.book;
+  const bool text_changed = searched_part(before.listed.book) != searched_part(after->listed.book);
   return EditResult{EditResult::Outcome::kSaved, *std::move(after), text_changed};
 }
 

@@ -49,13 +49,19 @@ inline constexpr auto kNames<Field> = std::to_array<std::string_view>({"isbn13",
                                                                        "supplier_availability",
                                                                        "condition",
                                                                        "condition_note",
-                                                                       "barcodes"});
+                                                                       "barcodes",
+                                                                       "edition",
+                                                                       "page_count",
+                                                                       "shelf_location",
+                                                                       "sales_rank",
+                                                                       "staff_pick",
+                                                                       "embargo_date"});
 
 static_assert(kNames<Role>.size() == static_cast<size_t>(Role::kOther) + 1);
 static_assert(kNames<Binding>.size() == static_cast<size_t>(Binding::kOther) + 1);
 static_assert(kNames<Availability>.size() == static_cast<size_t>(Availability::kOutOfPrint) + 1);
 static_assert(kNames<Condition>.size() == static_cast<size_t>(Condition::kUsed) + 1);
-static_assert(kNames<Field>.size() == static_cast<size_t>(Field::kBarcodes) + 1);
+static_assert(kNames<Field>.size() == static_cast<size_t>(Field::kEmbargoDate) + 1);
 
 // Returns the name of `value`, e.g. "like_new" for Condition::kLikeNew.
 template <class Enum>

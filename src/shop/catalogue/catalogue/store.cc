@@ -17,7 +17,8 @@ namespace bookstore::catalogue {
 BOOST_DESCRIBE_STRUCT(Book, (),
                       (id, isbn13, title, authors, year, language, subjects, description, price,
                        initial_stock, subtitle, publisher, series, volume, other_titles,
-                       publication_date, condition_note, barcodes))
+                       publication_date, condition_note, barcodes, edition, page_count,
+                       shelf_location, sales_rank, staff_pick, embargo_date, on_sale_date))
 BOOST_DESCRIBE_STRUCT(ListedBook, (), (book, revision, sort_title, work_id))
 
 namespace {
@@ -27,6 +28,10 @@ constexpr char kBookColumns[] = R"(
   b.price_minor, b.currency, b.initial_stock, b.revision, b.subtitle, b.contributor_names,
   b.contributor_roles, b.publisher, b.binding, b.series, b.volume, b.other_titles,
   b.publication_date, b.availability, b.condition, b.condition_note, b.barcodes,
+  b.edition, b.page_count, b.shelf_location, b.sales_rank, b.staff_pick,
+  coalesce(b.embargo_date::text, '') AS embargo_date,
+  CASE WHEN b.on_sale_date > (SELECT catalogue.today()) THEN b.on_sale_date::text ELSE '' END
+    AS on_sale_date,
   (SELECT c.name || ' ' || c.width || ' ' || c.height FROM catalogue.cover c
    WHERE c.book_id = b.book_id) AS cover, b.sort_title, coalesce(b.work_id, '') AS work_id )";
 
@@ -49,7 +54,8 @@ constexpr postgres::JoinedStatement kOtherOffers{
     " b.price_minor, b.book_id COLLATE \"C\" LIMIT $3"};
 
 constexpr postgres::Statement kPrices{
-    "SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, b.binding, s.free "
+    "SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, b.binding, s.free, "
+    "CASE WHEN b.on_sale_date > (SELECT catalogue.today()) THEN b.on_sale_date END AS on_sale_date "
     "FROM catalogue.book b "
     "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = ANY($1::text[])"};
 
@@ -74,6 +80,9 @@ struct WrittenColumn {
   const char *name, *type;
   Cell (*value)(const Book&);
 };
+Cell number_cell(std::optional<int32_t> number) {
+  return number ? absl::StrCat(*number) : Cell();
+}
 // clang-format off
 constexpr WrittenColumn kWrittenColumns[] = {
     {"work_keys", "bigint[]",
@@ -82,8 +91,7 @@ constexpr WrittenColumn kWrittenColumns[] = {
     {"title", "text", [](const Book& book) -> Cell { return book.title; }},
     {"authors", "text[]",
      [](const Book& book) -> Cell { return postgres::array_text(book.authors); }},
-    {"year", "integer",
-     [](const Book& book) -> Cell { return book.year ? absl::StrCat(*book.year) : Cell(); }},
+    {"year", "integer", [](const Book& book) { return number_cell(book.year); }},
     {"language", "text", [](const Book& book) -> Cell { return book.language; }},
     {"subjects", "text[]",
      [](const Book& book) -> Cell { return postgres::array_text(book.subjects); }},
@@ -111,6 +119,13 @@ constexpr WrittenColumn kWrittenColumns[] = {
     {"condition_note", "text", [](const Book& book) -> Cell { return book.condition_note; }},
     {"barcodes", "text[]",
      [](const Book& book) -> Cell { return postgres::array_text(book.barcodes); }},
+    {"edition", "text", [](const Book& book) -> Cell { return book.edition; }},
+    {"page_count", "integer", [](const Book& book) { return number_cell(book.page_count); }},
+    {"shelf_location", "text", [](const Book& book) -> Cell { return book.shelf_location; }},
+    {"sales_rank", "integer", [](const Book& book) { return number_cell(book.sales_rank); }},
+    {"staff_pick", "boolean", [](const Book& book) -> Cell { return book.staff_pick ? "t" : "f"; }},
+    {"embargo_date", "date",
+     [](const Book& book) { return book.embargo_date.empty() ? Cell() : book.embargo_date; }},
 };
 // clang-format on
 
@@ -162,6 +177,12 @@ constexpr postgres::Statement kRefreshVocabulary{"SELECT catalogue.refresh_vocab
 constexpr postgres::Statement kBumpRevision{
     "UPDATE catalogue.book SET revision = nextval('catalogue.book_revision') WHERE book_id = $1 "
     "RETURNING revision"};
+
+// Writes nothing if the offset is unchanged.
+constexpr postgres::Statement kSetUtcOffset{
+    "INSERT INTO catalogue.utc_offset (offset_ms) SELECT $1::bigint "
+    "WHERE $1::bigint <> (SELECT coalesce(min(offset_ms), 0) FROM catalogue.utc_offset) "
+    "ON CONFLICT (only_row) DO UPDATE SET offset_ms = excluded.offset_ms"};
 
 constexpr postgres::Statement kNotify{"SELECT pg_notify('catalogue_changed', $1::text)"};
 
@@ -279,7 +300,8 @@ absl::StatusOr<std::map<std::string, Price>> Store::read_prices(const postgres::
         {row.text("currency"), row.int64("price_minor")},
         row.maybe_int64("free"),
         read_condition(row),
-        from_name<Binding>(row.text("binding")).value_or(Binding::kOther)};
+        from_name<Binding>(row.text("binding")).value_or(Binding::kOther),
+        row.maybe_text("on_sale_date").value_or("")};
   }));
   return prices;
 }
@@ -318,6 +340,10 @@ absl::Status Store::bump_revision(postgres::Transaction& transaction, const std:
   if (rows.empty()) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto revision, postgres::one<std::string>(rows));
   return transaction.query(kNotify, {revision}).status();
+}
+
+absl::Status Store::set_utc_offset(int64_t offset_ms, base::Deadline deadline) {
+  return pool_.query(kSetUtcOffset, {offset_ms}, deadline).status();
 }
 
 absl::Status Store::refresh_vocabulary(base::Deadline deadline) {

@@ -30,6 +30,7 @@ struct Price {
   std::optional<int64_t> available;  // Unreserved copies; nullopt without a stock row.
   Condition condition = Condition::kNew;
   Binding binding = Binding::kUnknown;
+  std::string on_sale_date = {};  // See Book.
 };
 
 inline constexpr size_t kOtherOffersMax = 20;
@@ -84,6 +85,9 @@ class Store {
   // Assigns a new revision to a book in the caller's transaction. Call it when data that is served
   // with the book but stored elsewhere, such as its cover, has changed. Ignores an unknown id.
   static absl::Status bump_revision(postgres::Transaction& transaction, const std::string& book_id);
+
+  // Sets the current offset of the shop's time zone, at whose midnight an embargo ends.
+  absl::Status set_utc_offset(int64_t offset_ms, base::Deadline deadline);
 
   // Rebuilds the vocabulary that KeywordSearch uses (materialized view catalogue.word). Call it
   // after an import. Takes about 10 µs per book and does not block readers.

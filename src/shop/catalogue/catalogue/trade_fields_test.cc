@@ -69,6 +69,27 @@ TEST_F(TradeFields, EveryFieldIsStoredAndCompared) {
   EXPECT_EQ(store.get("a", deadline()).value().book, full);
 }
 
+TEST_F(TradeFields, SaleStartsOnTheShopsDayOfTheEmbargoOrPublication) {
+  Store store(pool());
+  const auto start = [&](const char* id) {
+    return store.get(id, deadline()).value().book.on_sale_date;
+  };
+  constexpr int64_t kHourMs = 3'600'000;
+  ASSERT_TRUE(store.set_utc_offset(14 * kHourMs, deadline()).ok());
+  const std::string today =
+      pool().query({"SELECT catalogue.today()"}, {}, deadline())->row_or_die().text("today");
+  put({{.id = "a",
+        .publication_date = "2150",
+        .availability = Availability::kForthcoming,
+        .embargo_date = today},
+       {.id = "b", .publication_date = "2150-03", .availability = Availability::kForthcoming},
+       {.id = "c", .publication_date = "2150-03"}});
+  EXPECT_EQ((Ids{start("a"), start("b"), start("c")}), (Ids{"", "2150-03-01", ""}));
+  EXPECT_TRUE(store.set_utc_offset(-12 * kHourMs, deadline()).ok());
+  EXPECT_EQ(start("a"), today);
+  EXPECT_TRUE(store.set_utc_offset(0, deadline()).ok());
+}
+
 TEST_F(TradeFields, SeriesIsListedByVolume) {
   std::vector<Book> books;
   for (const char* volume : {"", "1-3", "10", "IV", "2,5", "Band 2", "1"})

@@ -20,6 +20,13 @@ void set_offer_members(json::Object& object, const catalogue::Book& book) {
   object["price"] = json::encode(book.price);
 }
 
+void set_availability(json::Object& object, const catalogue::Book& book,
+                      std::optional<int64_t> available) {
+  set_unless_empty(object, "on_sale_date", book.on_sale_date);
+  if (!book.on_sale_date.empty()) available = 0;
+  if (available) object["available"] = *available;
+}
+
 json::Array contributors_json(const std::vector<catalogue::Contributor>& contributors) {
   json::Array array;
   for (const auto& [name, role] : contributors)
@@ -56,6 +63,8 @@ json::Object book_fields_json(const catalogue::Book& book) {
     set_unless_empty(series, "volume", book.volume);
   }
   if (!book.other_titles.empty()) object["other_titles"] = json::encode(book.other_titles);
+  set_unless_empty(object, "edition", book.edition);
+  if (book.page_count) object["page_count"] = *book.page_count;
   set_unless_empty(object, "publication_date", book.publication_date);
   set_unless_empty(object, "supplier_availability", name_of(book.availability));
   if (!book.barcodes.empty()) object["barcodes"] = json::encode(book.barcodes);
@@ -67,13 +76,13 @@ json::Object offer_json(const catalogue::Book& book, std::optional<int64_t> avai
   json::Object object;
   object["id"] = book.id;
   set_offer_members(object, book);
-  if (available) object["available"] = *available;
+  set_availability(object, book, available);
   return object;
 }
 
 json::Object book_json(const catalogue::Book& book, std::optional<int64_t> available) {
   json::Object object = book_fields_json(book);
-  if (available) object["available"] = *available;
+  set_availability(object, book, available);
   if (book.cover) {
     object["cover"] = {{"url", cover_path(book.cover->name)},
                        {"width", book.cover->width},

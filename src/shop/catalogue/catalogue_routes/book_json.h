@@ -18,8 +18,8 @@ std::string cover_path(const std::string& name);
 json::Object book_fields_json(const catalogue::Book& book);
 // Returns the short form of a book in the `other_offers` of another one.
 json::Object offer_json(const catalogue::Book& book, std::optional<int64_t> available);
-// Returns the API representation of a book. `available` is the number of copies that can be sold
-// now; the field is omitted if it is unknown.
+// Returns the API representation of a book. `available` is the number of copies in stock; the
+// field is omitted if it is unknown, and is 0 before the book's `on_sale_date`.
 json::Object book_json(const catalogue::Book& book, std::optional<int64_t> available);
 // Returns the URL path of a book.
 std::string book_path(const std::string& book_id);

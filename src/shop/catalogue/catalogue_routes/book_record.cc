@@ -46,6 +46,18 @@ class RecordReader {
     reject(name, "wrong_type", "Must be a whole number.");
     return std::nullopt;
   }
+  // Saturates, so that validation reports the field's own range.
+  std::optional<int32_t> small_integer(const std::string& name) {
+    const auto number = integer(name);
+    if (!number) return std::nullopt;
+    return static_cast<int32_t>(std::clamp<int64_t>(*number, INT32_MIN, INT32_MAX));
+  }
+  bool flag(const std::string& name) {
+    const json::Value* value = find(name);
+    if (value == nullptr) return false;
+    if (!value->is_bool()) reject(name, "wrong_type", "Must be true or false.");
+    return value->is_bool() && value->get_bool();
+  }
   template <class Enum>
   Enum enumeration(const std::string& name, Enum absent) {
     if (find(name) == nullptr) return absent;
@@ -118,8 +130,7 @@ void read_plain_members(RecordReader& reader, catalogue::BookRow& row) {
   book.publisher = reader.text("publisher");
   book.binding = reader.enumeration("binding", catalogue::Binding::kUnknown);
   book.other_titles = reader.text_list("other_titles");
-  if (const auto year = reader.integer("year"))
-    book.year = static_cast<int32_t>(std::clamp<int64_t>(*year, INT32_MIN, INT32_MAX));
+  book.year = reader.small_integer("year");
   book.publication_date = reader.text("publication_date");
   book.language = reader.text("language");
   book.subjects = reader.text_list("subjects");
@@ -129,6 +140,12 @@ void read_plain_members(RecordReader& reader, catalogue::BookRow& row) {
   book.condition = reader.enumeration("condition", catalogue::Condition::kNew);
   book.condition_note = reader.text("condition_note");
   book.barcodes = reader.text_list("barcodes");
+  book.edition = reader.text("edition");
+  book.page_count = reader.small_integer("page_count");
+  book.shelf_location = reader.text("shelf_location");
+  book.sales_rank = reader.small_integer("sales_rank");
+  book.staff_pick = reader.flag("staff_pick");
+  book.embargo_date = reader.text("embargo_date");
   row.cover_url = reader.text("cover_url");
   row.stock = reader.integer("stock");
 }
@@ -178,7 +195,12 @@ void validate_record(RecordReader& reader, catalogue::BookRow& row) {
 }  // namespace
 
 json::Object book_record_json(const catalogue::EditableBook& book) {
-  json::Object record = book_fields_json(book.listed.book);
+  const catalogue::Book& stored = book.listed.book;
+  json::Object record = book_fields_json(stored);
+  if (!stored.shelf_location.empty()) record["shelf_location"] = stored.shelf_location;
+  if (stored.sales_rank) record["sales_rank"] = *stored.sales_rank;
+  if (stored.staff_pick) record["staff_pick"] = true;
+  if (!stored.embargo_date.empty()) record["embargo_date"] = stored.embargo_date;
   if (!book.cover_url.empty()) record["cover_url"] = book.cover_url;
   record["on_hand"] = book.on_hand;
   record["committed"] = book.committed;

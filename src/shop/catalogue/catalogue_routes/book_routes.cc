@@ -129,6 +129,7 @@ api::Result book_response(catalogue::Store& store, api::Call& call) {
   json::Object body = book_json(listed->book, available);
   std::string etag =
       std::to_string(listed->revision) + (available ? "-" + std::to_string(*available) : "");
+  if (!listed->book.on_sale_date.empty()) etag += "-embargo";  // It ends without a new revision.
   if (!offers.empty()) {
     json::Value& items = body["other_offers"] = json::Array();
     for (const catalogue::Book& offer : offers)

@@ -47,6 +47,8 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
     "other_titles": ["Gezeiten"], "year": -20, "publication_date": "2020-02-29", "language": "de",
     "subjects": ["sea"], "description": "One.\n\nTwo.", "supplier_availability": "forthcoming",
     "condition": "good", "condition_note": "Faded.", "barcodes": ["0042"], "stock": 4,
+    "edition": "2nd", "page_count": 96, "shelf_location": "Attic", "sales_rank": 7,
+    "staff_pick": true, "embargo_date": "2020-03-01",
     "price": {"currency": "EUR", "minor": 700}, "cover_url": "http://127.0.0.1:1/a.png"})")
                           ->as_object();
   const http::Response added = admin("POST", "", full);
@@ -60,6 +62,7 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
   full["on_hand"] = 4;
   full["committed"] = 0;
   EXPECT_EQ(stored, full);
+  EXPECT_THAT(get("/v1/books/tides").body, testing::Not(testing::HasSubstr("Attic")));
   EXPECT_THAT(get("/v1/books?q=gezeiten&mode=keyword").body, testing::HasSubstr("Tides"));
 
   json::Object cleared = record_of(admin("PUT", "/tides", minimal()));

@@ -72,10 +72,11 @@ std::string join_facts(std::vector<std::string> facts) {
 std::string offer_text(const PageSettings& settings, const catalogue::Book& book,
                        std::optional<int64_t> available) {
   const bool used = book.condition != catalogue::Condition::kNew;
-  return join_facts(
-      {money::format_money(book.price),
-       used ? enum_message(settings, "condition", book.condition) : "",
-       available ? settings.message(*available > 0 ? "static.in_stock" : "static.sold_out") : ""});
+  return join_facts({money::format_money(book.price),
+                     used ? enum_message(settings, "condition", book.condition) : "",
+                     available && book.on_sale_date.empty()
+                         ? settings.message(*available > 0 ? "static.in_stock" : "static.sold_out")
+                         : ""});
 }
 
 std::string book_content(const PageSettings& settings, const catalogue::Book& book,
@@ -182,6 +183,10 @@ json::Object schema_offer(const std::string& url, const catalogue::Book& book,
                         {"price", money::format_amount(book.price)},
                         {"priceCurrency", book.price.currency},
                         {"itemCondition", schema_term(is_new ? "NewCondition" : "UsedCondition")}};
+  if (!book.on_sale_date.empty()) {
+    offer["availabilityStarts"] = book.on_sale_date;
+    available = 0;
+  }
   if (available) offer["availability"] = schema_term(*available > 0 ? "InStock" : "OutOfStock");
   return offer;
 }
@@ -210,6 +215,8 @@ json::Value book_structured_data(const Site& site, const catalogue::Book& book,
   set_if_known("gtin13", book.isbn13.value_or(""));
   set_if_known("inLanguage", book.language == "und" ? "" : book.language);
   set_if_known("bookFormat", schema_book_format(book.binding));
+  set_if_known("bookEdition", book.edition);
+  if (book.page_count) data["numberOfPages"] = *book.page_count;
   set_if_known("datePublished", book.publication_date);
   set_if_known("image", book.cover ? site.url.text() + cover_path(book.cover->name) : "");
   for (const std::string& author : book.authors) add_person("author", author);

@@ -68,7 +68,8 @@ using Isbns = std::map<std::string, std::string>;  // By book id. Lacks the book
 struct Packing {
   std::vector<fulfilment::Record> records;
   Isbns isbns;
-  std::vector<std::string> damaged_ids = {};  // Of the orders that could not be read.
+  std::vector<std::string> damaged_ids = {};        // Of the orders that could not be read.
+  std::map<std::string, std::string> shelves = {};  // By book id. Only for the pick list.
 };
 
 // Returns the schema PackingOrder of schemas.json for each order that has copies to ship.

@@ -22,6 +22,8 @@ constexpr postgres::Statement kToPack{R"(
 constexpr postgres::Statement kIsbns{
     "SELECT book_id, isbn13 FROM catalogue.book "
     "WHERE book_id = ANY($1::text[]) AND num_nulls(isbn13) = 0"};
+constexpr postgres::Statement kShelves{
+    "SELECT book_id, shelf_location FROM catalogue.book WHERE book_id = ANY($1::text[])"};
 
 // ORDER BY keeps the planner from scanning the table in the hope of reaching the limit early.
 constexpr postgres::Statement kTaskCounts{R"(
@@ -79,6 +81,8 @@ absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
     for (const orders::Line& line : record.order.lines) book_ids.push_back(line.book_id);
   BOOKSTORE_ASSIGN_OR_RETURN(
       packing.isbns, postgres::by_key<std::string>(pool.query(kIsbns, {book_ids}, deadline)));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      packing.shelves, postgres::by_key<std::string>(pool.query(kShelves, {book_ids}, deadline)));
   return packing;
 }
 

@@ -179,6 +179,7 @@ json::Object Variables::book(const orders::Line& ordered, uint32_t quantity,
   json::Object variables = line(ordered, quantity);
   const auto isbn = isbns.find(ordered.book_id);
   variables["isbn"] = isbn == isbns.end() ? "" : isbn->second;
+  variables["shelf"] = "";  // The pick list sets it. The packing slip goes to the buyer.
   return variables;
 }
 
@@ -367,8 +368,8 @@ json::Object Variables::packing_slip(const Record& record, const Isbns& isbns) c
 }
 
 json::Object Variables::pick_list(const Packing& packing) const {
-  // By folded title, book id and condition.
-  std::map<std::tuple<std::string, std::string, std::string>, orders::Line> sums;
+  // By shelf, folded title, book id and condition.
+  std::map<std::tuple<std::string, std::string, std::string, std::string>, orders::Line> sums;
   uint32_t copies = 0;
   for (const Record& record : packing.records) {
     const fulfilment::Balance balance = fulfilment::balance_of(record);
@@ -376,14 +377,20 @@ json::Object Variables::pick_list(const Packing& packing) const {
       orders::Line first = record.order.lines[i];
       first.quantity = 0;
       if (balance.lines[i].to_ship == 0) continue;
+      const auto shelf = packing.shelves.find(first.book_id);
       sums.try_emplace(
-              {base::folded_letters_and_digits(first.title), first.book_id, first.condition}, first)
+              {shelf == packing.shelves.end() ? "" : shelf->second,
+               base::folded_letters_and_digits(first.title), first.book_id, first.condition},
+              first)
           .first->second.quantity += balance.lines[i].to_ship;
       copies += balance.lines[i].to_ship;
     }
   }
   json::Array books;
-  for (const auto& [key, sum] : sums) books.push_back(book(sum, sum.quantity, packing.isbns));
+  for (const auto& [key, sum] : sums) {
+    books.push_back(book(sum, sum.quantity, packing.isbns));
+    books.back().as_object()["shelf"] = std::get<0>(key);
+  }
   json::Object variables = of_shop();
   variables["books"] = std::move(books);
   variables["order_count"] = std::to_string(packing.records.size());

@@ -36,6 +36,9 @@ TEST_F(PackingRoutesTest, CompletedOrdersAppearInListsDocumentsAndExport) {
   EXPECT_EQ(page.at("items").at(0).at("shipping_address").at("name"), "Ada");
   EXPECT_TRUE(read_json("packing?limit=1&cursor=" + first).at("next_cursor").is_null());
 
+  sql("UPDATE catalogue.book SET shelf_location = 'Attic'");
+  EXPECT_THAT(read("packing/pick-list").body, HasSubstr("Attic"));
+  EXPECT_THAT(read("packing/slips").body, ::testing::Not(HasSubstr("Attic")));
   EXPECT_THAT(read("packing/pick-list").body, HasSubstr("Orders: 2. Copies: 4."));
   const http::Response slips = read("packing/slips?orders=" + second + "," + second);
   EXPECT_THAT(slips.body, HasSubstr(second));

@@ -43,18 +43,21 @@ std::optional<FieldError> add_item(const Item& item, size_t position,
 
 // Returns an error for each book with too little stock, pointing at the book's first item. The
 // authoritative check happens during execution. This one only rejects early an order that would
-// fail.
+// fail. An embargo is checked only here.
 std::vector<FieldError> stock_errors(const CartRequest& request,
                                      const std::map<std::string, CataloguePrice>& prices,
                                      const std::vector<orders::Line>& lines) {
   std::vector<FieldError> errors;
   for (const orders::Line& line : lines) {
-    const auto& available = prices.at(line.book_id).available;
+    const CataloguePrice& book = prices.at(line.book_id);
+    const std::optional<int64_t> available = book.on_sale_date.empty() ? book.available : 0;
     if (!available.has_value() || *available >= line.quantity) continue;
     const auto item = std::find_if(request.items.begin(), request.items.end(),
                                    [&](const Item& each) { return each.book_id == line.book_id; });
     const std::string suffix =
-        *available <= 0 ? " is sold out." : ": only " + std::to_string(*available) + " left.";
+        !book.on_sale_date.empty() ? " goes on sale on " + book.on_sale_date + "."
+        : *available <= 0          ? " is sold out."
+                                   : ": only " + std::to_string(*available) + " left.";
     errors.push_back({pointer(static_cast<size_t>(item - request.items.begin()), "quantity"),
                       "out_of_stock", "“" + line.title + "”" + suffix});
   }

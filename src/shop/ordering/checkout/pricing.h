@@ -22,6 +22,7 @@ struct CataloguePrice {
   std::optional<int64_t> available;
   std::string condition = "new";  // See orders::Line.
   std::string binding = {};       // See shop::CartLine.
+  std::string on_sale_date = {};  // See catalogue::Book.
 };
 
 struct PricedOrder {

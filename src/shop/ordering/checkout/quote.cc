@@ -13,9 +13,12 @@ std::map<std::string, CataloguePrice> to_catalogue_prices(
     std::map<std::string, catalogue::Price> prices) {
   std::map<std::string, CataloguePrice> converted;
   for (auto& [book_id, listed] : prices) {
-    converted[book_id] = {std::move(listed.title), std::move(listed.price), listed.available,
+    converted[book_id] = {std::move(listed.title),
+                          std::move(listed.price),
+                          listed.available,
                           std::string(catalogue::name_of(listed.condition)),
-                          std::string(catalogue::name_of(listed.binding))};
+                          std::string(catalogue::name_of(listed.binding)),
+                          std::move(listed.on_sale_date)};
   }
   return converted;
 }

@@ -57,6 +57,17 @@ TEST_F(CheckoutRouteTest, QuoteNeedsOnlyValidCountry) {
   EXPECT_EQ(started(), 0u);
 }
 
+TEST_F(CheckoutRouteTest, BookIsNotSoldBeforeItsEmbargoEnds) {
+  sql("UPDATE catalogue.book SET embargo_date = '2150-03-01'");
+  const http::Response book = get("/v1/books/dune"), refused = checkout(cart());
+  EXPECT_THAT(book.body, HasSubstr(R"("on_sale_date":"2150-03-01","available":0)"));
+  EXPECT_EQ(code(refused), "out_of_stock");
+  EXPECT_THAT(refused.body, HasSubstr("goes on sale on 2150-03-01"));
+  sql("UPDATE catalogue.book SET embargo_date = catalogue.today()");
+  EXPECT_NE(get("/v1/books/dune").headers.get("ETag"), book.headers.get("ETag"));
+  EXPECT_EQ(checkout(cart()).status, 202);
+}
+
 TEST_F(CheckoutRouteTest, PurchaseSucceedsWhileBrowsingUsesAllOfItsCapacity) {
   Backends& backends = platform_->backends;
   std::vector<postgres::Lease> connections;

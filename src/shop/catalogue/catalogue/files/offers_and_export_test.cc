@@ -161,6 +161,13 @@ TEST_F(CatalogueFiles, FeedReportNamesListedBookOfSkippedRecordAndPriceOfZero) {
   EXPECT_THAT(report.bad_lines.items.at(0).reason, testing::HasSubstr("a price of 0"));
 }
 
+TEST_F(CatalogueFiles, UnclearEmbargoRefusesItsRow) {
+  const ImportReport report = load(
+      "id,title,price,embargo_date\na,Kites,9,03/04/2150\nb,Knots,9,soon\nc,Maps,9,2150-04-03\n");
+  EXPECT_EQ(report.bad_lines.count, 2u);
+  EXPECT_THAT(offers(), ElementsAre("c 900 0"));
+}
+
 TEST_F(CatalogueFiles, DraftWithdrawsBookUnlessTheFileAlsoOffersIt) {
   load("id,title,price\na,Kites,10\nb,Knots,10\n");
   EXPECT_TRUE(load("id,title,price,status\na,Kites,10,draft\nb,Knots,11,active\nb,Knots,12,draft\n")
@@ -228,7 +235,13 @@ BookRow any_row(const std::string& id) {
             .availability = any_value<Availability>(),
             .condition = any_value<Condition>(),
             .condition_note = awkward_text(),
-            .barcodes = {one_of({"", "036000291452", "B00KITES00"})}};
+            .barcodes = {one_of({"", "036000291452", "B00KITES00"})},
+            .edition = awkward_text(),
+            .page_count = 320,
+            .shelf_location = awkward_text(),
+            .sales_rank = 1'000,
+            .staff_pick = *rc::gen::arbitrary<bool>(),
+            .embargo_date = one_of({"", "1999-02-03"})};
   if (*rc::gen::arbitrary<bool>()) book.isbn13 = kAtlas;
   if (*rc::gen::arbitrary<bool>()) book.year = *rc::gen::element(-400, 8, 2011);
   book.initial_stock = *rc::gen::inRange(0, 50);

@@ -2,8 +2,10 @@
 
 #include <cstdint>
 #include <cstdio>
+#include <type_traits>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "catalogue/book_names.h"
 
 namespace bookstore::catalogue {
@@ -72,48 +74,71 @@ std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const Books
 
 namespace {
 
-std::string list_of(const std::vector<std::string>& items) {
-  std::string text;
-  for (const std::string& item : items) text += (text.empty() ? "" : "; ") + item;
-  return text;
+// Calls `visit` with each field and its member of Book, in the order of a report.
+template <class Visit>
+void for_each_book_field(Visit visit) {
+  visit(Field::kPrice, &Book::price);
+  visit(Field::kTitle, &Book::title);
+  visit(Field::kAuthors, &Book::authors);
+  visit(Field::kIsbn13, &Book::isbn13);
+  visit(Field::kYear, &Book::year);
+  visit(Field::kLanguage, &Book::language);
+  visit(Field::kSubjects, &Book::subjects);
+  visit(Field::kSubtitle, &Book::subtitle);
+  visit(Field::kContributors, &Book::contributors);
+  visit(Field::kPublisher, &Book::publisher);
+  visit(Field::kBinding, &Book::binding);
+  visit(Field::kSeries, &Book::series);
+  visit(Field::kVolume, &Book::volume);
+  visit(Field::kOtherTitles, &Book::other_titles);
+  visit(Field::kPublicationDate, &Book::publication_date);
+  visit(Field::kAvailability, &Book::availability);
+  visit(Field::kCondition, &Book::condition);
+  visit(Field::kBarcodes, &Book::barcodes);
+  visit(Field::kEdition, &Book::edition);
+  visit(Field::kPageCount, &Book::page_count);
+  visit(Field::kShelfLocation, &Book::shelf_location);
+  visit(Field::kSalesRank, &Book::sales_rank);
+  visit(Field::kStaffPick, &Book::staff_pick);
+  visit(Field::kEmbargoDate, &Book::embargo_date);
+  visit(Field::kConditionNote, &Book::condition_note);
+  visit(Field::kDescription, &Book::description);
 }
 
-std::string list_of(const std::vector<Contributor>& contributors) {
-  std::vector<std::string> items;
-  for (const auto& [name, role] : contributors)
-    items.push_back(name + " (" + std::string(name_of(role)) + ")");
-  return list_of(items);
+template <class Value>
+std::string reported_value(const Value& value) {
+  if constexpr (std::is_same_v<Value, std::string>) {
+    return value;
+  } else if constexpr (std::is_same_v<Value, money::Money>) {
+    return money::format_money(value);
+  } else if constexpr (std::is_same_v<Value, Contributor>) {
+    return value.name + " (" + reported_value(value.role) + ")";
+  } else if constexpr (std::is_same_v<Value, bool>) {
+    return value ? "yes" : "no";
+  } else if constexpr (std::is_enum_v<Value>) {
+    return std::string(name_of(value));
+  } else if constexpr (requires { value.has_value(); }) {
+    return value ? absl::StrCat(*value) : "";
+  } else {
+    std::string text;
+    for (const auto& item : value) text += (text.empty() ? "" : "; ") + reported_value(item);
+    return text;
+  }
 }
 
 }  // namespace
 
 void merge_existing(BookRow& row, const Book& existing) {
   Book& book = row.book;
-  const auto keep = [&]<class Value>(Field field, Value Book::*member) {
-    if (book.*member == Value() && !row.replaced.contains(field)) book.*member = existing.*member;
-  };
+  const Book empty{.language = "und", .price = {book.price.currency, 0}};
   book.id = existing.id;
-  keep(Field::kIsbn13, &Book::isbn13);
-  keep(Field::kTitle, &Book::title);
-  keep(Field::kSubtitle, &Book::subtitle);
-  keep(Field::kAuthors, &Book::authors);
-  keep(Field::kContributors, &Book::contributors);
-  keep(Field::kPublisher, &Book::publisher);
-  keep(Field::kBinding, &Book::binding);
-  keep(Field::kSeries, &Book::series);
-  if (book.series == existing.series) keep(Field::kVolume, &Book::volume);
-  keep(Field::kOtherTitles, &Book::other_titles);
-  keep(Field::kYear, &Book::year);
-  keep(Field::kPublicationDate, &Book::publication_date);
-  keep(Field::kSubjects, &Book::subjects);
-  keep(Field::kDescription, &Book::description);
-  keep(Field::kAvailability, &Book::availability);
-  keep(Field::kCondition, &Book::condition);
-  if (book.condition == existing.condition) keep(Field::kConditionNote, &Book::condition_note);
-  keep(Field::kBarcodes, &Book::barcodes);
-  if (book.language == "und" && !row.replaced.contains(Field::kLanguage))
-    book.language = existing.language;
-  if (book.price.minor == 0 && !row.replaced.contains(Field::kPrice)) book.price = existing.price;
+  for_each_book_field([&](Field field, auto member) {
+    // The series and the condition have been merged before these two.
+    if (field == Field::kVolume && book.series != existing.series) return;
+    if (field == Field::kConditionNote && book.condition != existing.condition) return;
+    if (book.*member == empty.*member && !row.replaced.contains(field))
+      book.*member = existing.*member;
+  });
 }
 
 std::string missing_required_fields(const BookRow& row) {
@@ -123,36 +148,16 @@ std::string missing_required_fields(const BookRow& row) {
 
 std::string describe_changes(const Book& before, const Book& after) {
   std::string text;
-  const auto add_change = [&](const char* field, std::string_view old_value,
-                              std::string_view new_value) {
-    if (old_value == new_value) return;
-    text.append(text.empty() ? "" : ", ").append(field).append(" ");
-    text.append(old_value.empty() ? "none" : old_value).append(" → ");
-    text.append(new_value.empty() ? "none" : new_value);
-  };
-  const auto year = [](const Book& book) { return book.year ? std::to_string(*book.year) : ""; };
-  add_change("price", money::format_money(before.price), money::format_money(after.price));
-  add_change("title", before.title, after.title);
-  add_change("authors", list_of(before.authors), list_of(after.authors));
-  add_change("isbn13", before.isbn13.value_or(""), after.isbn13.value_or(""));
-  add_change("year", year(before), year(after));
-  add_change("language", before.language, after.language);
-  add_change("subjects", list_of(before.subjects), list_of(after.subjects));
-  add_change("subtitle", before.subtitle, after.subtitle);
-  add_change("contributors", list_of(before.contributors), list_of(after.contributors));
-  add_change("publisher", before.publisher, after.publisher);
-  add_change("binding", name_of(before.binding), name_of(after.binding));
-  add_change("series", before.series, after.series);
-  add_change("volume", before.volume, after.volume);
-  add_change("other_titles", list_of(before.other_titles), list_of(after.other_titles));
-  add_change("publication_date", before.publication_date, after.publication_date);
-  add_change("supplier_availability", name_of(before.availability), name_of(after.availability));
-  add_change("condition", name_of(before.condition), name_of(after.condition));
-  add_change("barcodes", list_of(before.barcodes), list_of(after.barcodes));
-  if (before.condition_note != after.condition_note)
-    text += std::string(text.empty() ? "" : ", ") + "condition_note changed";
-  if (before.description != after.description)
-    text += std::string(text.empty() ? "" : ", ") + "description changed";
+  for_each_book_field([&](Field field, auto member) {
+    if (before.*member == after.*member) return;
+    const auto shown = [&](const Book& book) {
+      const std::string value = reported_value(book.*member);
+      return value.empty() ? "none" : value;
+    };
+    const bool is_long = field == Field::kConditionNote || field == Field::kDescription;
+    text.append(text.empty() ? "" : ", ").append(name_of(field));
+    text += is_long ? " changed" : " " + shown(before) + " → " + shown(after);
+  });
   return text;
 }
 

@@ -32,7 +32,13 @@ enum class Field {
   kAvailability,
   kCondition,
   kConditionNote,
-  kBarcodes
+  kBarcodes,
+  kEdition,
+  kPageCount,
+  kShelfLocation,
+  kSalesRank,
+  kStaffPick,
+  kEmbargoDate
 };
 
 enum class RowAction {

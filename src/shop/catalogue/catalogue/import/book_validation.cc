@@ -94,6 +94,7 @@ class RowValidator {
     RowValidator validator(row);
     validator.check_identity();
     validator.check_price_and_stock();
+    validator.check_embargo();
     validator.check_texts();
     validator.check_codes();
     return std::move(validator.violations_);
@@ -132,12 +133,21 @@ class RowValidator {
     book_.initial_stock = std::clamp<int64_t>(book_.initial_stock, 0, kStockMax);
   }
 
+  // Dropping an invalid date would put the book on sale at once.
+  void check_embargo() {
+    const std::string& date = book_.embargo_date = base::clean_code(book_.embargo_date);
+    if (!date.empty() && (date.size() != 10 || !is_publication_date(date)))
+      report("embargo_date", "must be a day in the form YYYY-MM-DD");
+  }
+
   void check_texts() {
     book_.title = without_controls(book_.title);  // check_identity() has reported them.
     clean(Field::kTitle, book_.title, kTitleBytesMax);
     clean(Field::kSubtitle, book_.subtitle, kTitleBytesMax);
     clean(Field::kPublisher, book_.publisher, kNameBytesMax);
     clean(Field::kSeries, book_.series, kNameBytesMax);
+    clean(Field::kEdition, book_.edition, kNameBytesMax);
+    clean(Field::kShelfLocation, book_.shelf_location, kNameBytesMax);
     clean(Field::kDescription, book_.description, kDescriptionBytesMax, clean_paragraphs);
     clean(Field::kConditionNote, book_.condition_note, kConditionNoteBytesMax, clean_paragraphs);
     clean_list(Field::kAuthors, book_.authors, kNameBytesMax);
@@ -159,6 +169,8 @@ class RowValidator {
     book_.volume = plain_volume(base::clean_text(book_.volume));
     if (book_.volume.size() > kVolumeBytesMax || !printable(book_.volume))
       drop(Field::kVolume, book_.volume, "must be a position in the series, such as 3 or 1-3");
+    check_number(Field::kPageCount, book_.page_count, kPageCountMax);
+    check_number(Field::kSalesRank, book_.sales_rank, kSalesRankMax);
     check_language();
     check_barcodes();
     row_.cover_url = std::string(absl::StripAsciiWhitespace(row_.cover_url));
@@ -166,6 +178,11 @@ class RowValidator {
       report("cover", "must be a URL that starts with https:// or http://", "ignored");
       row_.cover_url.clear();
     }
+  }
+
+  void check_number(Field field, std::optional<int32_t>& number, int32_t max) {
+    if (number && (*number < 1 || *number > max))
+      drop(field, number, absl::StrCat("must be a whole number from 1 to ", max));
   }
 
   void check_language() {

@@ -11,7 +11,7 @@
 namespace bookstore::catalogue {
 
 inline constexpr size_t kTitleBytesMax = 500;  // Also a subtitle and each other title.
-// A person, a publisher, a series or a subject.
+// A person, a publisher, a series, a subject, an edition or a shelf location.
 inline constexpr size_t kNameBytesMax = 200;
 inline constexpr size_t kListItemsMax = 50;
 inline constexpr size_t kVolumeBytesMax = 40;
@@ -20,6 +20,7 @@ inline constexpr size_t kDescriptionBytesMax = 8'000;
 inline constexpr size_t kConditionNoteBytesMax = 2'000;
 inline constexpr size_t kUrlBytesMax = 2'000;
 inline constexpr int64_t kStockMax = 1'000'000'000;
+inline constexpr int32_t kPageCountMax = 100'000, kSalesRankMax = 1'000'000'000;
 inline constexpr int32_t kYearMin = -4000, kYearMax = 2200;  // There is no year 0.
 
 // Problems are named as in book_names.h, or "id", "currency", "stock" or "cover".
@@ -33,10 +34,10 @@ struct Validation {
 //   condition note keep their line breaks. A list item may contain ';'. Text is not read as HTML.
 // - Normalises the ISBN and the language. An empty language becomes "und".
 // - Removes control characters, shortens text at a word boundary and cuts lists, with a warning.
-// - Drops an invalid year, date, volume, language, barcode or cover URL with a warning, and removes
-//   it from `row.replaced`, so that the stored value remains.
-// - Refuses an invalid id, ISBN, price, currency or stock count, and a title with control
-//   characters or invalid UTF-8.
+// - Drops an invalid number, publication date, volume, language, barcode or cover URL with a
+//   warning, and removes it from `row.replaced`, so that the stored value remains.
+// - Refuses an invalid id, ISBN, price, currency, stock count or embargo date, and a title with
+//   control characters or invalid UTF-8.
 // An empty title and a price of 0 are valid, because the book may exist: see book_row.h.
 Validation validate(BookRow& row);
 

@@ -50,13 +50,15 @@ void complete_from_other_offer(BookRow& row, const BooksById& books) {
   }
   if (other == nullptr) return;
   Book edition = *other;
-  // The description of a used copy often describes that copy.
-  if (edition.condition != Condition::kNew) edition.description.clear();
+  // These often describe one used copy, such as its printing.
+  if (edition.condition != Condition::kNew) edition.description = edition.edition = "";
   edition.price = row.book.price;
   edition.availability = Availability::kUnknown;
   edition.condition = Condition::kNew;
   edition.condition_note.clear();
   edition.barcodes.clear();
+  edition.shelf_location.clear();
+  edition.staff_pick = false;
   merge_existing(row, edition);
 }
 

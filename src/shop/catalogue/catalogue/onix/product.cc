@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "base/text/clean_text.h"
 #include "catalogue/isbn.h"
@@ -309,6 +310,20 @@ Binding binding_of(const std::string& form) {
   return form.starts_with('A') ? Binding::kAudio : Binding::kOther;
 }
 
+// The extent types are from code list 23, and the unit 03 of list 24 is pages.
+void read_edition(const XmlElement& detail, Book& book) {
+  book.edition = text(detail, "EditionStatement");
+  if (book.edition.empty() && code(detail, "EditionNumber") != "00")
+    book.edition = text(detail, "EditionNumber");
+  std::string pages = text(detail, "NumberOfPages");
+  for (const std::string_view type : {"00", "11", "05", "06", "07", "08"})
+    for (const XmlElement* extent : all(detail, "Extent"))
+      if (pages.empty() && code(*extent, "ExtentType") == type &&
+          code(*extent, "ExtentUnit") == "03")
+        pages = text(*extent, "ExtentValue");
+  if (int32_t count = 0; absl::SimpleAtoi(pages, &count) && count > 0) book.page_count = count;
+}
+
 void read_language(const XmlElement& detail, const Context& context, Book& book,
                    std::vector<RowProblem>& warnings) {
   std::string name = code(first_of_type(detail, "Language", "LanguageRole", "01"), "LanguageCode");
@@ -404,8 +419,8 @@ std::string read_cover_url(const XmlElement& collateral, const std::string& now)
   return "";
 }
 
-// A block that is present replaces the stored one, so what it omits is cleared. Subjects, language
-// and year are exempt, because shops maintain them and many feeds lack them.
+// A block that is present replaces the stored one, so what it omits is cleared. Subjects, language,
+// year, edition and pages are exempt, because shops maintain them and many feeds lack them.
 std::set<Field> replaced_fields(const XmlElement& product, const Book& book) {
   const bool complete_old_record = !has(product, "DescriptiveDetail") && !book.title.empty() &&
                                    one_of(code(product, "NotificationType"), "01 02 03");
@@ -418,6 +433,10 @@ std::set<Field> replaced_fields(const XmlElement& product, const Book& book) {
   if (has(product, "PublishingDetail")) fields.insert({Field::kPublisher, Field::kPublicationDate});
   if (has(product, "ProductSupply") || has(product, "SupplyDetail"))
     fields.insert(Field::kAvailability);
+  // Either block may have stated the embargo, so one alone cannot lift it.
+  if (fields.contains(Field::kAvailability) &&
+      (has(product, "PublishingDetail") || complete_old_record))
+    fields.insert(Field::kEmbargoDate);
   return fields;
 }
 
@@ -425,6 +444,7 @@ std::set<Field> replaced_fields(const XmlElement& product, const Book& book) {
 std::optional<RowProblem> read_supply(const XmlElement& product, const Context& context, Book& book,
                                       std::vector<RowProblem>& warnings) {
   book.availability = read_availability(product, context);
+  book.embargo_date = read_embargo_date(product, context);
   const auto price = choose_price(product, context);
   if (const auto* problem = std::get_if<RowProblem>(&price)) return *problem;
   const ChosenPrice& chosen = std::get<ChosenPrice>(price);
@@ -461,6 +481,7 @@ SourceRecord read_product(const XmlElement& product, const Context& context) {
       record.warnings.push_back({"", "the feed states sales rights for other countries only"});
     read_contributors(detail, book);
     read_language(detail, context, book, record.warnings);
+    read_edition(detail, book);
     book.binding = binding_of(code(detail, "ProductForm"));
     book.subjects = read_subjects(detail);
     read_publishing(block(product, "PublishingDetail"), book, record.warnings);

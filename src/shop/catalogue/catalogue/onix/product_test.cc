@@ -227,5 +227,27 @@ TEST(OnixProduct, DescriptionThatIsNotWellFormedIsReadAsHtmlWithAWarning) {
   EXPECT_EQ(feed.records[0].warnings.size(), 1u);
 }
 
+TEST(OnixProduct, ReadsEditionAndPages) {
+  const Book book = described(
+      "<b057>2</b057><extent><b218>00</b218><b219>90000</b219><b220>02</b220></extent>"
+      "<extent><b218>11</b218><b219>320</b219><b220>03</b220></extent>");
+  EXPECT_EQ(book.edition, "2");
+  EXPECT_EQ(book.page_count, 320);
+  EXPECT_EQ(row_of("<b057>2</b057><b058>Revised</b058>").book.edition, "Revised");
+  EXPECT_EQ(row_of("<b061>48</b061>").book.page_count, 48);
+}
+
+TEST(OnixProduct, EmbargoEndsOnAWholeDayAndOneBlockDoesNotLiftIt) {
+  const auto day = [](const char* date) {
+    return row_of(supply(tag("SupplyDate", tag("SupplyDateRole", "02") + tag("Date", date))))
+        .book.embargo_date;
+  };
+  for (const char* date : {"20310701", "203107", "20310701T0000+0200", "20310630T0900"})
+    EXPECT_EQ(day(date), "2031-07-01") << date;
+  EXPECT_EQ(day("99991231"), "");
+  EXPECT_FALSE(row_of(supply(""), "04").replaced.contains(Field::kEmbargoDate));
+  EXPECT_TRUE(row_of("<PublishingDetail/>" + supply("")).replaced.contains(Field::kEmbargoDate));
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue::onix_test

@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/time/civil_time.h"
+#include "catalogue/import/book_validation.h"
 #include "catalogue/price.h"
 #include "money/money.h"
 
@@ -113,9 +115,22 @@ bool is_restricted(const XmlElement& parent, const std::string& now) {
   });
 }
 
+// Returns the first whole day from `date` on as YYYY-MM-DD. Returns an empty string for an invalid
+// date or a placeholder such as 99991231.
+std::string first_whole_day(const std::string& date) {
+  absl::CivilDay day;
+  if (!absl::ParseLenientCivilTime(iso_date(date), &day) || day.year() < 1'000 ||
+      day.year() >= kYearMax)
+    return "";
+  const size_t time = date.find('T');
+  const bool after_midnight =
+      date.find_first_of("123456789", time) < date.find_first_of("+-", time);
+  return absl::FormatCivilTime(after_midnight ? day + 1 : day);
+}
+
 // Returns the start of sale that `parent` states in a date composite, or an empty string.
 std::string embargo_end(const XmlElement& parent, const std::string& composite) {
-  return iso_time(code(first_of_type(parent, composite, composite + "Role", "02"), "Date"));
+  return first_whole_day(code(first_of_type(parent, composite, composite + "Role", "02"), "Date"));
 }
 
 struct Supply {
@@ -140,7 +155,7 @@ std::vector<Supply> supplies_of(const XmlElement& product, const Context& contex
   for (const XmlElement* detail : all(product, "SupplyDetail")) {
     const Territory territory = territory_of(*detail);
     supplies.push_back({detail, territory.match(country), number({territory}), false,
-                        iso_time(code(*detail, "OnSaleDate"))});
+                        first_whole_day(code(*detail, "OnSaleDate"))});
   }
   for (const XmlElement* supply : all(product, "ProductSupply")) {
     std::vector<Territory> territories;
@@ -350,6 +365,15 @@ Availability read_availability(const XmlElement& product, const Context& context
   const std::string status = code(publishing, "PublishingStatus");
   if (one_of(status, "02 03")) return Availability::kForthcoming;  // Code list 64.
   return one_of(status, "01 06 07 08 11 15 17") ? Availability::kOutOfPrint : best;
+}
+
+std::string read_embargo_date(const XmlElement& product, const Context& context) {
+  std::string latest;
+  for (const Supply& supply : supplies_of(product, context))
+    if (supply.match != Match::kNo && !supply.restricted)
+      latest = std::max(latest, supply.on_sale_from);
+  return latest.empty() ? embargo_end(block(product, "PublishingDetail"), "PublishingDate")
+                        : latest;
 }
 
 Rights read_rights(const XmlElement& product, const Context& context) {

@@ -33,6 +33,9 @@ std::variant<ChosenPrice, RowProblem> choose_price(const XmlElement& product,
 // Returns the best availability among the suppliers for the shop's country.
 Availability read_availability(const XmlElement& product, const Context& context);
 
+// Returns the latest first day of sale for the shop's country as YYYY-MM-DD, or an empty string.
+std::string read_embargo_date(const XmlElement& product, const Context& context);
+
 enum class Rights {
   kForSale,
   kUnstated,    // Rights are stated for other countries only.

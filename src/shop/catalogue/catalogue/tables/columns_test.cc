@@ -18,7 +18,7 @@ Fields fields_of(const SourceSummary& summary) {
 
 TEST(TableColumns, AliasesAreRecognisedInAnyCaseAndOrder) {
   EXPECT_EQ(fields_of(read_table("Qty,Shelf, Author,PRICE,WÄHRUNG,SKU,Book-Title\n").summary),
-            (Fields{"stock", "", "authors", "price", "currency", "id", "title"}));
+            (Fields{"stock", "shelf_location", "authors", "price", "currency", "id", "title"}));
 }
 
 TEST(TableColumns, CanonicalNameWinsAndTwoStockAliasesAreAnError) {
@@ -38,9 +38,9 @@ TEST(TableColumns, ErrorNamesMissingColumns) {
   EXPECT_EQ(header_error("EAN,Bestand"), "") << "a stock-only file is valid";
   EXPECT_NE(header_error("name,price").find("isbn13 (or else title, authors and price);"),
             std::string::npos);
-  EXPECT_EQ(header_error("shelf,price").find("book data"), std::string::npos);
+  EXPECT_EQ(header_error("notes,price").find("book data"), std::string::npos);
   EXPECT_NE(header_error("id,price_minor").find("needs currency;"), std::string::npos);
-  EXPECT_NE(header_error("id,shelf").find("a column with book data"), std::string::npos);
+  EXPECT_NE(header_error("id,notes").find("a column with book data"), std::string::npos);
   EXPECT_NE(header_error("").find("the file is empty"), std::string::npos);
 }
 

@@ -39,6 +39,8 @@ enum class Column {
   kPublicationDate,
   kLanguage,
   kSubjects,
+  kEdition,
+  kPageCount,
   kCondition,
   kConditionNote,
   kJacket,
@@ -47,6 +49,9 @@ enum class Column {
   kDescription,
   kCover,
   kAvailability,
+  kEmbargoDate,
+  kSalesRank,
+  kStaffPick,
   kCurrency,
   kStatus,
   kHidden,   // True for a product that is not for sale.
@@ -62,9 +67,11 @@ enum class Column {
   kSalePrice,
   kSaleStart,
   kSaleEnd,
+  kShelfLocation,
   kStock,
   kInStock,
   kExportedStock,
+  kSigned,       // A flag or a statement, which is added to the condition note.
   kAuthorRole,   // The role of the people in kAuthors.
   kPublication,  // A citation that contains the publisher.
   kType,
@@ -83,12 +90,13 @@ inline constexpr auto kColumnNames = std::to_array<std::string_view>({
     "isbn13", "barcodes", "subtitle", "authors", "author_given_name", "author_family_name",
     "co_authors", "contributors", "contributor_roles", "editors", "translators", "illustrators",
     "narrators", "publisher", "binding", "series", "volume", "other_titles", "year",
-    "publication_date", "language", "subjects", "condition", "condition_note", "jacket", "title",
-    "description", "cover_url", "supplier_availability", "currency", "status", "hidden", "online",
+    "publication_date", "language", "subjects", "edition", "page_count", "condition",
+    "condition_note", "jacket", "title", "description", "cover_url", "supplier_availability",
+    "embargo_date", "sales_rank", "staff_pick", "currency", "status", "hidden", "online",
     "requires_shipping", "gift_card", "id", "record_id", "price", "price_minor", "list_price",
-    "sale_price", "sale_start", "sale_end", "stock", "in_stock", "exported_stock", "author_role",
-    "publication", "product_type", "handle", "parent", "variant", "attribute_name",
-    "attribute_value", "option_value", "ignore"});
+    "sale_price", "sale_start", "sale_end", "shelf_location", "stock", "in_stock",
+    "exported_stock", "signed", "author_role", "publication", "product_type", "handle", "parent",
+    "variant", "attribute_name", "attribute_value", "option_value", "ignore"});
 // clang-format on
 static_assert(kColumnNames.size() == static_cast<size_t>(Column::kIgnore) + 1);
 

@@ -96,15 +96,19 @@ TEST(TableLayouts, AmazonReportHasNoQuotingAndNumberedConditions) {
                     "H2|Disc 12\"|||new|500|2", "withdraw H3"}));
 }
 
-TEST(TableLayouts, HomeBaseRecordIsOneUsedCopyWithoutPrivateFields) {
+TEST(TableLayouts, HomeBaseRecordIsOneUsedCopyWithoutItsPurchasePrice) {
   const std::string file =
-      "HDRS|\r\nHDRE|\r\nBOOS|\r\nBOOK|17\r\nANAM|Reed, Ada\r\nTNAM|Odes\r\nPDSC|secret\r\n"
+      "HDRS|\r\nHDRE|\r\nBOOS|\r\nBOOK|17\r\nANAM|Reed, Ada\r\nTNAM|Odes\r\nPDSC|Box "
+      "4\r\nEDNT|First\r\n"
+      "SGNT|Inscribed\r\nBCAT|Poetry\r\nPPRC|secret\r\n"
       "more secret\r\nDESC|Foxed.\r\nSigned.\r\nPRIC|40\r\nBNDC|Cloth\r\nBOOE|\r\n"
       "BOOS|\r\nBOOK|18\r\nTRAN|D\r\nSTAT|For Sale\r\nBOOE|\r\n";
   EXPECT_EQ(offers_in(file),
             (Fields{"HomeBase export", "17|Odes|Ada Reed|hardcover|used|4000|1", "withdraw 18"}));
   const Book book = row_of(read_table(file).records.at(0)).book;
   EXPECT_EQ(book.description, "Foxed.\nSigned.");
+  EXPECT_EQ((Fields{book.shelf_location, book.edition, book.condition_note, book.subjects.at(0)}),
+            (Fields{"Box 4", "First", "Inscribed", "Poetry"}));
   EXPECT_EQ(export_record(book, 1, "").find("secret"), std::string::npos);
 }
 

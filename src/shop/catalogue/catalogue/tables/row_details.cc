@@ -243,6 +243,9 @@ void read_condition(Row& row) {
     notes.push_back(paragraphs_of(row, Column::kConditionNote));
   if (row.cells.has(Column::kJacket))
     notes.push_back("Dust jacket: " + line_of(row, Column::kJacket));
+  const std::string signature = line_of(row, Column::kSigned);
+  if (const auto flag = row.layout.word("flag", signature); !signature.empty() && flag != "no")
+    notes.push_back(flag == "yes" ? "Signed" : signature);
   book.condition_note = absl::StrJoin(notes, "\n");
 }
 
@@ -252,6 +255,33 @@ void read_availability(Row& row) {
   if (name.empty() && !text.empty())
     warn_ignored(row, Column::kAvailability, "an availability such as available or out of print");
   row.result.book.availability = from_name<Availability>(name).value_or(Availability::kUnknown);
+}
+
+// Many programs write 0 for an unknown number. validate() checks the range.
+std::optional<int32_t> positive_number(Row& row, Column column) {
+  std::string text = code_of(row.cells.first(column));
+  if (text.size() > 4 && text.find_last_of(".,") == text.size() - 4)  // Thousands separators.
+    text = absl::StrReplaceAll(text, {{".", ""}, {",", ""}});
+  const auto number = whole_number(text);
+  if (!number && !text.empty()) warn_ignored(row, column, "a whole number");
+  if (number.value_or(0) == 0) return std::nullopt;
+  return static_cast<int32_t>(std::clamp<int64_t>(*number, 0, INT32_MAX));
+}
+
+// Reads the fields that only the shop's staff see.
+void read_shop_fields(Row& row) {
+  Book& book = row.result.book;
+  book.shelf_location = line_of(row, Column::kShelfLocation);
+  book.sales_rank = positive_number(row, Column::kSalesRank);
+  const std::string_view embargo = row.cells.first(Column::kEmbargoDate);
+  book.embargo_date = read_date(embargo);
+  if (book.embargo_date.empty()) book.embargo_date = embargo;  // validate() refuses it.
+  const std::string_view pick = row.layout.word("flag", row.cells.first(Column::kStaffPick));
+  book.staff_pick = pick == "yes";
+  if (!pick.empty())
+    row.result.replaced.insert(Field::kStaffPick);
+  else if (row.cells.has(Column::kStaffPick))
+    warn_ignored(row, Column::kStaffPick, "yes or no");
 }
 
 // Takes the first of several URLs. validate() checks its syntax.
@@ -283,6 +313,9 @@ void read_details(Row& row) {
   book.publisher = line_of(row, Column::kPublisher);
   if (book.publisher.empty()) book.publisher = publisher_in(line_of(row, Column::kPublication));
   book.description = paragraphs_of(row, Column::kDescription);
+  book.edition = line_of(row, Column::kEdition);
+  book.page_count = positive_number(row, Column::kPageCount);
+  read_shop_fields(row);
   read_series(row);
   read_dates(row);
   read_language(row);

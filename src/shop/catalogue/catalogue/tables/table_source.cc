@@ -45,7 +45,8 @@ bool is_error_in_text(Column column, std::string_view text) {
                                                    "#NUM!",   "#NULL!", "#ERROR!"};
   const bool free_text =
       column >= Column::kSubtitle && column <= Column::kCover && column != Column::kCondition;
-  return (free_text || column == Column::kId) && codes.contains(text);
+  return (free_text || column == Column::kId || column == Column::kShelfLocation) &&
+         codes.contains(text);
 }
 
 size_t decimals_of(std::string_view price) {
@@ -66,6 +67,9 @@ void resolve_attributes(Cells& cells, const Cells& product) {
     if (cell.column != Column::kAttributeValue && cell.column != Column::kOptionValue) continue;
     const auto meaning = generic_layout().meaning_of(names[cell.number]);
     bool understood = meaning && describes_edition(meaning->column);
+    // An option named "Edition" has values such as "Signed" or "Used", which name the variant.
+    if (understood && meaning->column == Column::kEdition)
+      understood = cell.column != Column::kOptionValue;
     if (understood) resolved.push_back({meaning->column, cell.text});
     // "Signed Hardcover" states more than a binding.
     if (understood && meaning->column == Column::kBinding)
@@ -427,7 +431,8 @@ std::string export_header() {
   return "\xEF\xBB\xBF"
          "id,isbn13,title,subtitle,authors,contributors,publisher,binding,series,volume,"
          "other_titles,year,publication_date,language,subjects,description,price,currency,stock,"
-         "supplier_availability,condition,condition_note,barcodes,cover_url,exported_stock\r\n";
+         "supplier_availability,condition,condition_note,barcodes,cover_url,edition,page_count,"
+         "shelf_location,sales_rank,staff_pick,embargo_date,exported_stock\r\n";
 }
 
 std::string export_record(const Book& book, std::optional<int64_t> stock,
@@ -435,6 +440,7 @@ std::string export_record(const Book& book, std::optional<int64_t> stock,
   std::vector<std::string> contributors;
   for (const Contributor& person : book.contributors)
     contributors.push_back(person.name + " (" + std::string(name_of(person.role)) + ")");
+  const auto number = [](auto value) { return value ? std::to_string(*value) : ""; };
   std::vector<std::string> cells = {book.id,
                                     book.isbn13.value_or(""),
                                     book.title,
@@ -446,20 +452,26 @@ std::string export_record(const Book& book, std::optional<int64_t> stock,
                                     book.series,
                                     book.volume,
                                     exported_list(book.other_titles),
-                                    book.year ? std::to_string(*book.year) : "",
+                                    number(book.year),
                                     book.publication_date,
                                     book.language,
                                     exported_list(book.subjects),
                                     book.description,
                                     exported_price(book.price),
                                     book.price.currency,
-                                    stock ? std::to_string(*stock) : "",
+                                    number(stock),
                                     std::string(name_of(book.availability)),
                                     std::string(name_of(book.condition)),
                                     book.condition_note,
                                     exported_list(book.barcodes),
                                     std::string(cover_url),
-                                    stock ? std::to_string(*stock) : ""};
+                                    book.edition,
+                                    number(book.page_count),
+                                    book.shelf_location,
+                                    number(book.sales_rank),
+                                    book.staff_pick ? "yes" : "",
+                                    book.embargo_date,
+                                    number(stock)};
   for (std::string& cell : cells) cell = tables::exported_cell(cell);
   return absl::StrJoin(cells, ",") + "\r\n";
 }

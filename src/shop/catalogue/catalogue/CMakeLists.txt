@@ -11,8 +11,8 @@ bookstore_library(NAME catalogue_work LAYER 2 PROFILE cpu_bound HDRS work.h SRCS
   EXTERNAL absl)
 
 bookstore_library(NAME catalogue_onix LAYER 2
-  HDRS onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/supply.h
-  SRCS onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/supply.cc
+  HDRS onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/subject_codes.h onix/supply.h
+  SRCS onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/subject_codes.cc onix/supply.cc
   DEPS base catalogue_core markup money
   EXTERNAL iconv)
 bookstore_test(NAME catalogue_onix_test LABELS fast pure DEPS catalogue_onix

@@ -132,6 +132,7 @@ void merge_existing(BookRow& row, const Book& existing) {
   Book& book = row.book;
   const Book empty{.language = "und", .price = {book.price.currency, 0}};
   book.id = existing.id;
+  if (row.only_broad_subjects && !existing.subjects.empty()) book.subjects.clear();
   for_each_book_field([&](Field field, auto member) {
     // The series and the condition have been merged before these two.
     if (field == Field::kVolume && book.series != existing.series) return;

@@ -58,6 +58,8 @@ struct BookRow {
   RowAction action = RowAction::kUpsert;
   // The stock that an export wrote into this row. A `stock` that equals it is not a new count.
   std::optional<int64_t> exported_stock = {};
+  // The subjects are derived from codes alone, so they do not replace stored ones.
+  bool only_broad_subjects = false;
 };
 
 // A problem with one row, worded for the bookseller.

@@ -11,6 +11,7 @@
 #include "base/text/clean_text.h"
 #include "catalogue/isbn.h"
 #include "catalogue/language.h"
+#include "catalogue/onix/subject_codes.h"
 #include "catalogue/series.h"
 
 namespace bookstore::catalogue::onix {
@@ -97,6 +98,10 @@ void read_series(const XmlElement& detail, Book& book) {
       std::string series = title_text(collection_element(title));
       if (series.empty()) series = title_text(title_element(title, "01"));
       std::string volume = volume_in(*collection);
+      // An editorial line groups unrelated books, and "hors collection" means "in no collection".
+      if ((volume.empty() && code(*collection, "CollectionType") == "11") ||
+          same_name(series, "Hors collection"))
+        continue;
       const int rank =
           (one_of(code(*collection, "CollectionType"), "11 20") ? 0 : 2) + (volume.empty() ? 0 : 1);
       if (series.empty() || rank <= best_rank) continue;
@@ -310,6 +315,16 @@ Binding binding_of(const std::string& form) {
   return form.starts_with('A') ? Binding::kAudio : Binding::kOther;
 }
 
+void add_coded_subjects(const XmlElement& detail, BookRow& row) {
+  std::vector<std::string>& subjects = row.book.subjects;
+  row.only_broad_subjects = subjects.empty();
+  for (std::string& coded : subjects_from_codes(detail)) {
+    if (std::ranges::none_of(subjects,
+                             [&](const std::string& each) { return same_name(each, coded); }))
+      subjects.push_back(std::move(coded));
+  }
+}
+
 // The extent types are from code list 23, and the unit 03 of list 24 is pages.
 void read_edition(const XmlElement& detail, Book& book) {
   book.edition = text(detail, "EditionStatement");
@@ -484,6 +499,7 @@ SourceRecord read_product(const XmlElement& product, const Context& context) {
     read_edition(detail, book);
     book.binding = binding_of(code(detail, "ProductForm"));
     book.subjects = read_subjects(detail);
+    add_coded_subjects(detail, row);
     read_publishing(block(product, "PublishingDetail"), book, record.warnings);
     const XmlElement& collateral = block(product, "CollateralDetail");
     book.description = read_description(collateral, book.language, context.now);

@@ -249,5 +249,32 @@ TEST(OnixProduct, EmbargoEndsOnAWholeDayAndOneBlockDoesNotLiftIt) {
   EXPECT_TRUE(row_of("<PublishingDetail/>" + supply("")).replaced.contains(Field::kEmbargoDate));
 }
 
+TEST(OnixProduct, SubjectCodesBecomeBroadSubjects) {
+  const auto coded = [](const char* scheme, const char* value, const char* heading = "") {
+    return tag("Subject", tag("b067", scheme) + tag("b069", value) + tag("b070", heading));
+  };
+  EXPECT_THAT(row_of(tag("b065", "YFB")).book.subjects, ElementsAre("children", "fiction"));
+  EXPECT_THAT(row_of(tag("b064", "HIS027000")).book.subjects, ElementsAre("history"));
+  EXPECT_THAT(described(coded("93", "YFB") + coded("98", "5AQ")).subjects,
+              ElementsAre("young adult", "fiction"));
+  EXPECT_THAT(described(coded("93", "FMB", "Fantasy") + coded("24", "Y1")).subjects,
+              ElementsAre("Fantasy", "fiction"));
+  BookRow row = row_of(tag("b065", "FA"));
+  merge_existing(row, {.subjects = {"whaling"}});
+  EXPECT_THAT(row.book.subjects, ElementsAre("whaling"));
+}
+
+TEST(OnixProduct, UnnumberedEditorialLineIsNoSeries) {
+  const auto series = [](const char* type, const char* name, const char* number) {
+    return described(tag("Collection",
+                         tag("CollectionType", type) +
+                             tag("TitleDetail", collection_level(tag("TitleText", name) + number))))
+        .series;
+  };
+  EXPECT_EQ(series("11", "Essais", ""), "");
+  EXPECT_EQ(series("11", "Essais", "<PartNumber>4</PartNumber>"), "Essais");
+  EXPECT_EQ(series("10", "Hors Collection", ""), "");
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue::onix_test

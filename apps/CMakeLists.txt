@@ -13,7 +13,7 @@ app(suggestions suggestions process)
 app(inventory inventory process)
 app(payment payment process stripe)
 app(order_executor order_executor process)
-app(orchestrator going_live orchestrator process)
+app(orchestrator catalogue going_live i18n orchestrator process)
 app(bookstore cli)
 # Scripts may still use the name of the former second program.
 add_custom_command(TARGET bookstore_main POST_BUILD

@@ -355,6 +355,7 @@ CREATE TABLE catalogue.book (
   sales_rank        integer CHECK (sales_rank >= 1),  -- 1 sells best
   staff_pick        boolean NOT NULL DEFAULT false,
   embargo_date      date,
+  protected_fields  text[] NOT NULL DEFAULT '{}',  -- which feeds do not change (docs/adr/0130)
   -- The book cannot be bought while this is after catalogue.today().
   on_sale_date      date   GENERATED ALWAYS AS (coalesce(embargo_date,
     CASE availability WHEN 'forthcoming' THEN catalogue.first_day(publication_date) END)) STORED,

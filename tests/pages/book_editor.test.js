@@ -59,6 +59,16 @@ test('a book is added with every field, and every optional field can be cleared'
   assert.deepEqual(await stored(page, 'editor-full'), { ...required, condition: 'new', authors: [], subjects: [], description: '', language: 'und' });
 }));
 
+test('a typed field is protected from feeds until it is released', (t) => withEditor(t, async (page, ids) => {
+  ids.push('editor-release');
+  await admin(page, 'POST', '', { id: 'editor-release', title: 'Tapir Trails', price: PRICE });
+  await open(page, 'editor-release');
+  await field(page, 'Release price').check();
+  await button(page, 'Save').click();
+  await page.getByRole('status').getByText(/^Tapir Trails: /).waitFor();
+  assert.deepEqual((await stored(page, 'editor-release')).protected_fields, ['title']);
+}));
+
 test('an invalid field or a concurrent change saves nothing and keeps the input', (t) => withEditor(t, async (page, ids) => {
   ids.push('editor-conflict');
   await admin(page, 'POST', '', { id: 'editor-conflict', title: 'Okapi Tracks', price: PRICE });

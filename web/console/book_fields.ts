@@ -88,5 +88,5 @@ export const fieldErrorsOf = (errors: { pointer: string; detail?: string }[]): F
   Object.fromEntries(errors.map(({ pointer, detail = 'Is not valid.' }) => [pointer.slice(1).replace(/\/\d+.*/, ''), detail]));
 
 // Returns a used copy of `book`, without what belongs to one offer: its id, price, note and labels.
-export const usedCopyOf = ({ id, revision, on_hand, committed, available, condition_note, barcodes, supplier_availability, shelf_location, staff_pick, ...book }: BookRecord): BookRecord =>
+export const usedCopyOf = ({ id, revision, on_hand, committed, available, condition_note, barcodes, supplier_availability, shelf_location, staff_pick, protected_fields, ...book }: BookRecord): BookRecord =>
   ({ ...book, condition: 'good', stock: 1, price: { currency: book.price.currency, minor: 0 } });

@@ -5,6 +5,7 @@ import {
   AVAILABILITIES, BINDINGS, CONDITIONS, ROLES, currencyOf, fieldErrorsOf, recordOf, textsOf,
   type BookRecord, type Contributor, type FieldErrors, type FieldName,
 } from './book_fields';
+import { Checkbox } from './components';
 
 export const BOOKS = '/admin/v1/books';
 const SAVE_TIMEOUT_MS = 45_000;  // Saving also rebuilds the search vocabulary.
@@ -45,6 +46,18 @@ function Contributors({ people, error, onChange }: { people: Contributor[]; erro
 
 const Group = ({ name, children }: { name: string; children: ReactNode }) => <fieldset><legend>{name}</legend><div className="book-fields">{children}</div></fieldset>;
 
+const ProtectedFields = ({ names, released, onChange }: { names: string[]; released: string[]; onChange: (released: string[]) => void }) => (
+  <fieldset>
+    <legend>Your edits</legend>
+    <p className="soft">Supplier feeds do not change these fields. Release one to let the next feed replace it.</p>
+    <div className="book-fields">{names.map((name) => (
+      <Checkbox key={name} checked={released.includes(name)} onChange={(checked) => onChange(checked ? [...released, name] : released.filter((each) => each !== name))}>
+        Release {name.replace('_url', '').replaceAll('_', ' ')}
+      </Checkbox>
+    ))}</div>
+  </fieldset>
+);
+
 export function saveBook(book: BookRecord, original: BookRecord) {
   const request = { body: JSON.stringify(book), headers: { 'Content-Type': 'application/json' } };
   if (original.revision === undefined) return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);
@@ -70,6 +83,7 @@ function useLeaveConfirmation(unsaved: boolean) {
 function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) {
   const [texts, setTexts] = useState(() => textsOf(original));
   const [people, setPeople] = useState(original.contributors ?? []);
+  const [released, setReleased] = useState<string[]>([]);
   const [failure, setFailure] = useState<{ errors: FieldErrors; message?: string; outdated?: boolean }>({ errors: {} });
   const [saving, setSaving] = useState(false);
   const reject = (errors: FieldErrors) => setFailure({ errors, message: 'Nothing was saved. Correct the marked fields.' });
@@ -80,7 +94,7 @@ function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) 
     if (Object.keys(errors).length > 0) return reject(errors);
     setSaving(true);
     try {
-      onSaved(await saveBook(book, original));
+      onSaved(await saveBook({ ...book, release_fields: released }, original));
     } catch (error) {
       if (error instanceof ApiError && error.errors.length > 0) reject(fieldErrorsOf(error.errors));
       else setFailure({ errors: {}, message: errorMessage(error), outdated: error instanceof ApiError && error.status === 412 });
@@ -90,9 +104,9 @@ function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) 
   const field = (name: FieldName, label: string, more: FieldOptions = {}) => (
     <Field label={label} value={texts[name]} error={failure.errors[name]} onChange={(value) => setTexts((all) => ({ ...all, [name]: value }))} {...more} />
   );
-  const unsaved = !saving && JSON.stringify([texts, people]) !== JSON.stringify([textsOf(original), original.contributors ?? []]);
+  const unsaved = !saving && JSON.stringify([texts, people, released]) !== JSON.stringify([textsOf(original), original.contributors ?? [], []]);
   useLeaveConfirmation(unsaved);
-  return { currency: currencyOf(texts), unsaved, people, setPeople, failure, saving, save, field };
+  return { currency: currencyOf(texts), unsaved, people, setPeople, released, setReleased, failure, saving, save, field };
 }
 
 const stockHint = ({ on_hand, committed, available }: BookRecord) =>
@@ -100,7 +114,7 @@ const stockHint = ({ on_hand, committed, available }: BookRecord) =>
 
 // `children` are further buttons. `onReload` replaces the form with the stored book.
 export function BookForm({ book, onSaved, onReload, children }: { book: BookRecord; onSaved: (book: BookRecord) => void; onReload?: () => void; children: ReactNode }) {
-  const { currency, unsaved, people, setPeople, failure, saving, save, field } = useBookForm(book, onSaved);
+  const { currency, unsaved, people, setPeople, released, setReleased, failure, saving, save, field } = useBookForm(book, onSaved);
   const form = useRef<HTMLFormElement>(null);
   // Not a field: the next barcode that is scanned would be typed into it and saved.
   useEffect(() => { form.current?.focus(); form.current?.parentElement?.scrollIntoView(); }, []);
@@ -145,6 +159,7 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
         {field('barcodes', 'Other barcodes', { ...lines, wide: true })}
         <Contributors people={people} error={failure.errors.contributors} onChange={setPeople} />
       </Group>
+      {book.protected_fields && <ProtectedFields names={book.protected_fields} released={released} onChange={setReleased} />}
       {failure.message && <div className="notice bad">
         <p role="alert">{failure.message}</p>
         {failure.outdated && <button type="button" className="button text" onClick={onReload}>Discard my changes and load the current book</button>}

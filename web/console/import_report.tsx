@@ -55,6 +55,12 @@ const Preview = ({ report }: { report: Report }) => <>
   <Table name="Preview" headers={['Id', 'Title', 'Authors', 'ISBN', 'Condition', 'Price', 'Stock']} rows={report.preview.map((book) => [book.id, book.title, book.authors.join('; '), book.isbn13 ?? '', book.condition.replace('_', ' '), money(book.price), book.stock ?? ''])} />
 </>;
 
+const WithheldPrices = ({ report: { withheld, withheld_prices } }: { report: Report }) => withheld > 0 && <>
+  <h2>{plural(withheld, 'price change')} withheld.</h2>
+  <p>You have edited these prices. To accept the supplier’s, release the price in the book’s editor and import the feed again.</p>
+  <Table name="Withheld prices" headers={['Line', 'Book', 'Price']} rows={withheld_prices.map(({ line, book, reason }) => [line, book, reason])} total={withheld} />
+</>;
+
 function Effects({ report }: { report: Report }) {
   const { inserted, changed, unchanged, withdrawn, refused, skipped, repaired, recounted, counted_since, count_unchanged, changes } = report;
   return <>
@@ -62,6 +68,7 @@ function Effects({ report }: { report: Report }) {
     <h2>{refused > 0 ? 'The valid lines add' : 'They add'} {plural(inserted, 'book')} and change {count(changed)}; {count(unchanged)} unchanged.</h2>
     {withdrawn > 0 && <p>{plural(withdrawn, 'book')} marked as deleted or not for sale would be removed.</p>}
     <Table name="Changes" headers={['Book', 'Change']} rows={changes.map(splitSubject)} total={changes.length < LISTED_MAX ? 0 : changed + withdrawn} />
+    <WithheldPrices report={report} />
     {recounted > 0 && <h2>{plural(recounted, 'book')} would be recounted, minus sales since the file was saved.</h2>}
     {counted_since > 0 && <p>Stock unchanged for {plural(counted_since, 'book')} with a count that is newer than the file.</p>}
     {count_unchanged > 0 && <p>Stock unchanged for {plural(count_unchanged, 'book')} with the same quantity as in the last import or export. To apply it anyway, select “Full recount” above.</p>}
@@ -100,10 +107,11 @@ export function DryRunReport({ name, report, mapping, outdated, map, act }: DryR
   </>;
 }
 
-export const ImportResult = ({ report: { inserted, changed, recounted, withdrawn, refused, covers } }: { report: Report }) => (
+export const ImportResult = ({ report: { inserted, changed, recounted, withdrawn, refused, covers, withheld } }: { report: Report }) => (
   <div className="notice good">
     <p>Imported: {count(inserted)} new, {count(changed)} changed, {count(recounted)} recounted.</p>
     {withdrawn > 0 && <p>{plural(withdrawn, 'book')} removed from sale.</p>}
+    {withheld > 0 && <p>{plural(withheld, 'price change')} withheld.</p>}
     {covers > 0 && <p>{plural(covers, 'cover')} will be downloaded from the URLs in the file. A book without an image shows a generated cover.</p>}
     {refused > 0 && <p>{plural(refused, 'line')} skipped. Fix the errors and upload the file again; unchanged lines have no effect.</p>}
   </div>

@@ -94,6 +94,8 @@ struct Book {
   std::optional<int32_t> sales_rank = {};  // 1 sells best.
   bool staff_pick = false;
   std::string embargo_date = {};  // The first day of sale: YYYY-MM-DD.
+  // The sorted names of the fields that a supplier's feed does not change (docs/adr/0130).
+  std::vector<std::string> protected_fields = {};
   // Set only while the book may not be sold yet: YYYY-MM-DD. The database derives it on reading.
   std::string on_sale_date = {};
   friend bool operator==(const Book&, const Book&) = default;

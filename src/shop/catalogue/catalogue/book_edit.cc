@@ -38,6 +38,7 @@ Book searched_part(Book book) {
   book.shelf_location = book.embargo_date = book.on_sale_date = "";
   book.sales_rank.reset();
   book.staff_pick = false;
+  book.protected_fields.clear();
   return book;
 }
 
@@ -46,12 +47,14 @@ absl::StatusOr<EditResult> write_edit(postgres::Transaction& transaction, BookRo
                                       const EditableBook& before) {
   const std::string& id = row.book.id;
   for (const std::string_view name : kNames<Field>) row.replaced.insert(*from_name<Field>(name));
+  const bool clears_cover = row.cover_url.empty() && !before.cover_url.empty();
+  if (clears_cover && before.listed.book.condition == Condition::kNew)
+    row.book.protected_fields.emplace_back(kCoverField);
   ImportOptions options;
   options.recount = true;
   options.typed = true;
   BOOKSTORE_RETURN_IF_ERROR(import_rows(transaction, {&row, 1}, options).status());
-  if (row.cover_url.empty() && !before.cover_url.empty())
-    BOOKSTORE_RETURN_IF_ERROR(transaction.query(kClearCover, {id}).status());
+  if (clears_cover) BOOKSTORE_RETURN_IF_ERROR(transaction.query(kClearCover, {id}).status());
   if (row.cover_url != before.cover_url)
     BOOKSTORE_RETURN_IF_ERROR(Store::bump_revision(transaction, id));
   BOOKSTORE_ASSIGN_OR_RETURN(auto after,

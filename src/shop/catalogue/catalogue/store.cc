@@ -18,7 +18,8 @@ BOOST_DESCRIBE_STRUCT(Book, (),
                       (id, isbn13, title, authors, year, language, subjects, description, price,
                        initial_stock, subtitle, publisher, series, volume, other_titles,
                        publication_date, condition_note, barcodes, edition, page_count,
-                       shelf_location, sales_rank, staff_pick, embargo_date, on_sale_date))
+                       shelf_location, sales_rank, staff_pick, embargo_date, protected_fields,
+                       on_sale_date))
 BOOST_DESCRIBE_STRUCT(ListedBook, (), (book, revision, sort_title, work_id))
 
 namespace {
@@ -28,7 +29,7 @@ constexpr char kBookColumns[] = R"(
   b.price_minor, b.currency, b.initial_stock, b.revision, b.subtitle, b.contributor_names,
   b.contributor_roles, b.publisher, b.binding, b.series, b.volume, b.other_titles,
   b.publication_date, b.availability, b.condition, b.condition_note, b.barcodes,
-  b.edition, b.page_count, b.shelf_location, b.sales_rank, b.staff_pick,
+  b.edition, b.page_count, b.shelf_location, b.sales_rank, b.staff_pick, b.protected_fields,
   coalesce(b.embargo_date::text, '') AS embargo_date,
   CASE WHEN b.on_sale_date > (SELECT catalogue.today()) THEN b.on_sale_date::text ELSE '' END
     AS on_sale_date,
@@ -126,6 +127,8 @@ constexpr WrittenColumn kWrittenColumns[] = {
     {"staff_pick", "boolean", [](const Book& book) -> Cell { return book.staff_pick ? "t" : "f"; }},
     {"embargo_date", "date",
      [](const Book& book) { return book.embargo_date.empty() ? Cell() : book.embargo_date; }},
+    {"protected_fields", "text[]",
+     [](const Book& book) -> Cell { return postgres::array_text(book.protected_fields); }},
 };
 // clang-format on
 

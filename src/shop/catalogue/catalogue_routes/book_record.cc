@@ -8,6 +8,7 @@
 #include "catalogue/book_names.h"
 #include "catalogue/import/book_validation.h"
 #include "catalogue_routes/book_json.h"
+#include "json/encode.h"
 #include "json/json.h"
 
 namespace bookstore::catalogue_routes {
@@ -146,6 +147,8 @@ void read_plain_members(RecordReader& reader, catalogue::BookRow& row) {
   book.sales_rank = reader.small_integer("sales_rank");
   book.staff_pick = reader.flag("staff_pick");
   book.embargo_date = reader.text("embargo_date");
+  book.protected_fields = reader.text_list("protected_fields");
+  row.release_fields = reader.text_list("release_fields");
   row.cover_url = reader.text("cover_url");
   row.stock = reader.integer("stock");
 }
@@ -201,6 +204,8 @@ json::Object book_record_json(const catalogue::EditableBook& book) {
   if (stored.sales_rank) record["sales_rank"] = *stored.sales_rank;
   if (stored.staff_pick) record["staff_pick"] = true;
   if (!stored.embargo_date.empty()) record["embargo_date"] = stored.embargo_date;
+  if (!stored.protected_fields.empty())
+    record["protected_fields"] = json::encode(stored.protected_fields);
   if (!book.cover_url.empty()) record["cover_url"] = book.cover_url;
   record["on_hand"] = book.on_hand;
   record["committed"] = book.committed;

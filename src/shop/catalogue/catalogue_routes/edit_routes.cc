@@ -109,7 +109,8 @@ constexpr api::Route kReplaceBook{
     .summary = "Replace a book",
     .description =
         "Replaces every field of a book, and clears those that are omitted. The stock changes only "
-        "if `stock` is given.",
+        "if `stock` is given. ONIX feeds no longer change an edited field, until a request lists "
+        "it in `release_fields`.",
     .scope = operators::kCatalogue,
     .audit = "book.replace",
     .parameters = {{"id", "BookId"},

@@ -73,6 +73,21 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
     "on_hand": 4, "committed": 0, "price": {"currency": "EUR", "minor": 700}})"));
 }
 
+TEST_F(BookEditRoutesTest, EditsAndUploadsAreProtectedUntilReleased) {
+  json::Object record = record_of(admin("GET", "/dune"));
+  const auto save = [&] {
+    return json::write(record_of(admin("PUT", "/dune", record))["protected_fields"]);
+  };
+  record["description"] = "Our own.";
+  EXPECT_EQ(save(), R"(["description"])");
+  ASSERT_EQ(upload("dune", png()).status, 204);
+  EXPECT_EQ(save(), R"(["cover_url","description"])");
+  record["release_fields"].emplace_array().emplace_back("description");
+  EXPECT_EQ(save(), R"(["cover_url"])");
+  record["release_fields"].as_array().emplace_back("prize");
+  EXPECT_EQ(code(admin("PUT", "/dune", record)), "validation_failed");
+}
+
 TEST_F(BookEditRoutesTest, StockChangesOnlyWithCount) {
   sql("UPDATE inventory.stock SET sold = 3, fulfilled = 2");
   json::Object record = minimal();

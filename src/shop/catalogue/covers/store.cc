@@ -40,12 +40,17 @@ constexpr Statement kUpload{R"(
 constexpr Statement kRemove{
     "WITH removed AS (DELETE FROM catalogue.cover WHERE book_id = $1) "
     "SELECT book_id FROM catalogue.book WHERE book_id = $1"};
+constexpr Statement kProtectCover{R"(
+  UPDATE catalogue.book SET protected_fields = ARRAY(
+    SELECT DISTINCT unnest(protected_fields || '{cover_url}') COLLATE "C" ORDER BY 1)
+  WHERE book_id = $1 AND condition = 'new')"};
 
 std::string name_of_image(std::string_view bytes) {
   return base::to_hex(crypto::sha256(bytes).substr(0, kNameBytes));
 }
 
-// Runs `statement` and gives the book a new revision. Returns whether the statement returned a row.
+// Runs `statement`, protects the cover from feeds and gives the book a new revision. Returns
+// whether the statement returned a row.
 absl::StatusOr<bool> change_cover(postgres::Pool& pool, const std::string& book_id,
                                   const Statement& statement,
                                   const std::vector<postgres::Param>& params,
@@ -57,7 +62,7 @@ absl::StatusOr<bool> change_cover(postgres::Pool& pool, const std::string& book_
         BOOKSTORE_RETURN_IF_ERROR(catalogue::Store::bump_revision(transaction, book_id));
         BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(statement, params));
         found = !rows.empty();
-        return absl::OkStatus();
+        return transaction.query(kProtectCover, {book_id}).status();
       });
   if (!status.ok()) return status;
   return found;

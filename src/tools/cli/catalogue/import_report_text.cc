@@ -82,6 +82,8 @@ void print_records(const json::Value& report, const std::string& file, terminal:
     for (const json::Value& skip : field_list(report, "/skip_reasons"))
       console.line(field_text(skip, "/records") + " skipped: " + field_text(skip, "/reason"));
   }
+  print_bounded(field_list(report, "/withheld_prices"), field_number(report, "/withheld"),
+                kProblemsShownMax, console, with_prefix("withheld: "));
   print_bounded(field_list(report, "/repairs"), field_number(report, "/repaired"),
                 kProblemsShownMax, console, with_prefix("warning: "));
   print_bounded(field_list(report, "/problems"), field_number(report, "/refused"),
@@ -104,6 +106,9 @@ void print_effects(const json::Value& report, const ImportOptions& options,
   print_count(field_number(report, "/count_unchanged"), "book has", "books have",
               " the same quantity as in the last import or export; stock left unchanged (use "
               "--recount to apply it as a new count)");
+  print_count(
+      field_number(report, "/withheld"), "price change", "price changes",
+      " withheld; to accept one, release the price in the console's book editor and import again");
   print_count(field_number(report, "/withdrawn"), "book", "books",
               " marked as deleted or not for sale: " + removed);
   print_count(field_number(report, "/removed"), "book", "books", " not in the file: " + removed);

@@ -161,6 +161,21 @@ TEST_F(CatalogueFiles, FeedReportNamesListedBookOfSkippedRecordAndPriceOfZero) {
   EXPECT_THAT(report.bad_lines.items.at(0).reason, testing::HasSubstr("a price of 0"));
 }
 
+TEST_F(CatalogueFiles, EditSurvivesFeedsUntilItIsReleased) {
+  const std::string feed = onix_feed(onix_book(kAtlas));
+  load(feed);
+  const std::string edit = "isbn,title,subtitle,price\n" + kAtlas + ",Kites,Our own,5\n";
+  load(edit);
+  EXPECT_EQ(load(edit).unchanged, 1);
+  const ImportReport report = load(feed);
+  EXPECT_EQ(report.unchanged, 1);
+  EXPECT_EQ(report.withheld_prices.items.at(0).reason,
+            "your price EUR 5.00 stays; the feed has EUR 20.00");
+  load("isbn,release_fields\n" + kAtlas + ",price\n");
+  EXPECT_EQ(load(onix_feed(onix_book(kAtlas, "BB"))).withheld_prices.count, 0u);
+  EXPECT_THAT(exported(), testing::ContainsRegex("Our own,.*hardcover,.*20.00,.*,subtitle,0"));
+}
+
 TEST_F(CatalogueFiles, UnclearEmbargoRefusesItsRow) {
   const ImportReport report = load(
       "id,title,price,embargo_date\na,Kites,9,03/04/2150\nb,Knots,9,soon\nc,Maps,9,2150-04-03\n");
@@ -241,7 +256,8 @@ BookRow any_row(const std::string& id) {
             .shelf_location = awkward_text(),
             .sales_rank = 1'000,
             .staff_pick = *rc::gen::arbitrary<bool>(),
-            .embargo_date = one_of({"", "1999-02-03"})};
+            .embargo_date = one_of({"", "1999-02-03"}),
+            .protected_fields = {"cover_url", "price"}};
   if (*rc::gen::arbitrary<bool>()) book.isbn13 = kAtlas;
   if (*rc::gen::arbitrary<bool>()) book.year = *rc::gen::element(-400, 8, 2011);
   book.initial_stock = *rc::gen::inRange(0, 50);

@@ -1,5 +1,6 @@
 #include "catalogue/import/book_row.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <cstdio>
 #include <type_traits>
@@ -142,6 +143,46 @@ void merge_existing(BookRow& row, const Book& existing) {
   });
 }
 
+bool is_protectable(std::string_view name) {
+  using enum Field;
+  constexpr Field kNotFromFeeds[] = {kIsbn13,        kCondition, kConditionNote,
+                                     kShelfLocation, kSalesRank, kStaffPick};
+  const auto field = from_name<Field>(name);
+  return field ? std::ranges::count(kNotFromFeeds, *field) == 0 : name == kCoverField;
+}
+
+void protect_edits(BookRow& row, const Book& existing, std::string_view existing_cover_url) {
+  Book& book = row.book;
+  std::set<std::string> names(book.protected_fields.begin(), book.protected_fields.end());
+  names.insert(existing.protected_fields.begin(), existing.protected_fields.end());
+  if (!is_used_offer(book) && !is_used_offer(existing)) {
+    for_each_book_field([&](Field field, auto member) {
+      if (book.*member != existing.*member && is_protectable(name_of(field)))
+        names.emplace(name_of(field));
+    });
+    if (!row.cover_url.empty() && row.cover_url != existing_cover_url) names.emplace(kCoverField);
+  }
+  for (const std::string& name : row.release_fields) names.erase(name);
+  book.protected_fields.assign(names.begin(), names.end());
+}
+
+void keep_protected(BookRow& row, const Book& existing) {
+  Book& book = row.book;
+  book.protected_fields = existing.protected_fields;
+  const auto kept = [&](std::string_view name) {
+    return std::ranges::count(existing.protected_fields, name) > 0;
+  };
+  // A volume has no meaning in another series.
+  if (book.series != existing.series && (kept("series") || kept("volume"))) {
+    book.series = existing.series;
+    book.volume = existing.volume;
+  }
+  for_each_book_field([&](Field field, auto member) {
+    if (kept(name_of(field))) book.*member = existing.*member;
+  });
+  if (kept(kCoverField)) row.cover_url.clear();
+}
+
 std::string missing_required_fields(const BookRow& row) {
   if (row.book.title.empty()) return row.book.price.minor == 0 ? "title, price" : "title";
   return row.book.price.minor == 0 ? "price" : "";
@@ -159,6 +200,8 @@ std::string describe_changes(const Book& before, const Book& after) {
     text.append(text.empty() ? "" : ", ").append(name_of(field));
     text += is_long ? " changed" : " " + shown(before) + " → " + shown(after);
   });
+  if (text.empty() && before.protected_fields != after.protected_fields)
+    return "protected_fields changed";
   return text;
 }
 

@@ -5,7 +5,9 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <variant>
+#include <vector>
 
 #include "catalogue/book.h"
 
@@ -60,6 +62,7 @@ struct BookRow {
   std::optional<int64_t> exported_stock = {};
   // The subjects are derived from codes alone, so they do not replace stored ones.
   bool only_broad_subjects = false;
+  std::vector<std::string> release_fields = {};  // To remove from Book::protected_fields.
 };
 
 // A problem with one row, worded for the bookseller.
@@ -97,6 +100,20 @@ std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const Books
 // A field in `row.replaced` counts as provided even if it is empty. A volume is not kept for
 // another series, nor a condition note for another condition.
 void merge_existing(BookRow& row, const Book& existing);
+
+// The name of the cover in Book::protected_fields. The other names are those of Field.
+inline constexpr char kCoverField[] = "cover_url";
+
+// Returns true for the name of a field that a feed can change.
+bool is_protectable(std::string_view name);
+
+// For a merged row from the owner: protects the fields that `row` or `existing` protect and those
+// in which they differ, except `row.release_fields`. A change to a used copy protects nothing,
+// because feeds describe new books.
+void protect_edits(BookRow& row, const Book& existing, std::string_view existing_cover_url);
+
+// For a merged row from a feed: restores the protected fields of `existing`.
+void keep_protected(BookRow& row, const Book& existing);
 
 // Returns the fields that a new book requires but `row` lacks, e.g. "title, price", or an empty
 // string if there are none.

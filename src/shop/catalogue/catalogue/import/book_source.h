@@ -120,8 +120,9 @@ struct ImportReport {
   std::vector<BookRow> preview;      // Dry run only: the first books as they would be stored.
   // The following lists are in file order.
   BoundedList<LineMessage> bad_lines;
-  BoundedList<LineMessage> warnings;  // The book was imported without the field.
-  BoundedList<LineMessage> skipped;   // Intact records that describe nothing to sell.
+  BoundedList<LineMessage> warnings;         // The book was imported without the field.
+  BoundedList<LineMessage> skipped;          // Intact records that describe nothing to sell.
+  BoundedList<LineMessage> withheld_prices;  // A feed's prices that differ from protected ones.
   std::map<std::string, size_t> skipped_by_reason;
 
   // Returns true if the whole file was read and no record was rejected.

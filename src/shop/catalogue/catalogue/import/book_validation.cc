@@ -173,6 +173,8 @@ class RowValidator {
     check_number(Field::kSalesRank, book_.sales_rank, kSalesRankMax);
     check_language();
     check_barcodes();
+    check_field_names("protected_fields", book_.protected_fields);
+    check_field_names("release_fields", row_.release_fields);
     row_.cover_url = std::string(absl::StripAsciiWhitespace(row_.cover_url));
     if (!row_.cover_url.empty() && !is_cover_url(row_.cover_url)) {
       report("cover", "must be a URL that starts with https:// or http://", "ignored");
@@ -183,6 +185,12 @@ class RowValidator {
   void check_number(Field field, std::optional<int32_t>& number, int32_t max) {
     if (number && (*number < 1 || *number > max))
       drop(field, number, absl::StrCat("must be a whole number from 1 to ", max));
+  }
+
+  void check_field_names(std::string_view list, std::vector<std::string>& names) {
+    if (std::erase_if(names, [](const std::string& name) { return !is_protectable(name); }) > 0)
+      report(list, "must name fields that a feed changes, such as price",
+             "the others were ignored");
   }
 
   void check_language() {

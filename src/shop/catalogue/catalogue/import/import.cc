@@ -51,6 +51,7 @@ void add_batch_report(ImportReport batch, ImportReport& total) {
   if (total.source.warnings.empty()) total.source.warnings = std::move(batch.source.warnings);
   total.recounts.append(std::move(batch.recounts));
   total.changes.append(std::move(batch.changes));
+  total.withheld_prices.append(std::move(batch.withheld_prices));
   total.bad_lines.append(std::move(batch.bad_lines));
   total.warnings.append(std::move(batch.warnings));
   for (LineMessage& record : batch.skipped.items) total.skip(std::move(record));

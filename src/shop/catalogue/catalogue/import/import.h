@@ -25,14 +25,15 @@ struct ImportOptions {
   // Time of the stock count, which later shipments and returns adjust. Defaults to now.
   std::optional<base::WallMs> counted_at_ms;
   bool recount = false;  // Also apply repeated and outdated counts.
-  bool typed =
-      false;  // The counts come from no file, so they do not replace those of the last one.
+  // The rows come from no file. Their counts do not replace those of the last file, and the fields
+  // of an added book count as edits.
+  bool typed = false;
   bool dry_run = false;  // Produce the full report, but roll back all changes.
   // Delete all books that are not in the file. Nothing is deleted unless the report is complete(),
   // because a rejected or unread record may describe a book that should be kept.
   bool remove_missing = false;
   // The file is a supplier's feed. A second record of a book is then an update instead of an error,
-  // and `remove_missing` keeps used copies, which no supplier lists.
+  // and `remove_missing` keeps used copies, which no supplier lists. Protected fields stay.
   bool supplier_feed = false;
 };
 

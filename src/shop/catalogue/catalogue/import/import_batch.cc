@@ -21,6 +21,9 @@ constexpr postgres::Statement kQueueCovers{
     "WHERE c.url <> excluded.url OR (c.name IS NULL AND c.next_try_at IS NULL) "
     "RETURNING book_id"};
 
+constexpr postgres::Statement kStoredCoverUrls{
+    "SELECT book_id, url FROM catalogue.cover WHERE book_id = ANY($1::text[])"};
+
 constexpr postgres::Statement kStoredCounts{
     "SELECT book_id, on_hand, listed, "
     " coalesce(counted_at > to_timestamp($2::bigint / 1000.0), false) AS newer "
@@ -116,6 +119,9 @@ class ImportBatch {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                                transaction_.query(kStoredCounts, {ids, options_.counted_at_ms}));
     BOOKSTORE_ASSIGN_OR_RETURN(counts_, postgres::by_key<StoredCount>(rows));
+    if (options_.supplier_feed) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        cover_urls_, postgres::by_key<std::string>(transaction_.query(kStoredCoverUrls, {ids})));
     return absl::OkStatus();
   }
 
@@ -178,6 +184,23 @@ class ImportBatch {
     return true;
   }
 
+  void apply_protection(const SourceRecord& record, BookRow& row, const Book* stored) {
+    if (!options_.supplier_feed) {
+      if (stored != nullptr) return protect_edits(row, *stored, cover_urls_[stored->id]);
+      if (options_.typed) return protect_edits(row, {.language = "und"}, "");
+      // A book that a table adds has no edits yet, so that a feed can complete a stock list.
+      return protect_edits(row, row.book, row.cover_url);
+    }
+    if (stored == nullptr) return;
+    const money::Money offered = row.book.price;
+    keep_protected(row, *stored);
+    if (offered == row.book.price) return;
+    report_.withheld_prices.add({record.line,
+                                 "your price " + money::format_money(stored->price) +
+                                     " stays; the feed has " + money::format_money(offered),
+                                 record.label});
+  }
+
   void accept(const SourceRecord& record, BookRow row, const OfferMatch& match) {
     if (const auto line = earlier_line(match.id)) {
       if (!options_.supplier_feed) {
@@ -203,6 +226,7 @@ class ImportBatch {
         if (warning.field == "price") missing += "; " + warning.reason;
       return reject(record, {"", (match.stored ? "lacks " : "is a new book and lacks ") + missing});
     }
+    apply_protection(record, row, match.stored);
     if (match.stored != nullptr && !check_currency(record, row, match.stored->price)) return;
     if (options_.dry_run) describe(row, match.stored);
     for (const RowProblem& warning : record.warnings)
@@ -304,6 +328,7 @@ class ImportBatch {
   const ImportOptions& options_;
   BooksById books_;  // With the records so far applied.
   std::map<std::string, StoredCount> counts_;
+  std::map<std::string, std::string> cover_urls_;  // Not read for a feed.
   std::map<std::string, BookRow> accepted_;
   std::set<std::string> withdrawn_;
   LinesById imported_;

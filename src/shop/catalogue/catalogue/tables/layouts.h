@@ -68,6 +68,8 @@ enum class Column {
   kSaleStart,
   kSaleEnd,
   kShelfLocation,
+  kProtectedFields,
+  kReleaseFields,
   kStock,
   kInStock,
   kExportedStock,
@@ -94,9 +96,10 @@ inline constexpr auto kColumnNames = std::to_array<std::string_view>({
     "condition_note", "jacket", "title", "description", "cover_url", "supplier_availability",
     "embargo_date", "sales_rank", "staff_pick", "currency", "status", "hidden", "online",
     "requires_shipping", "gift_card", "id", "record_id", "price", "price_minor", "list_price",
-    "sale_price", "sale_start", "sale_end", "shelf_location", "stock", "in_stock",
-    "exported_stock", "signed", "author_role", "publication", "product_type", "handle", "parent",
-    "variant", "attribute_name", "attribute_value", "option_value", "ignore"});
+    "sale_price", "sale_start", "sale_end", "shelf_location", "protected_fields",
+    "release_fields", "stock", "in_stock", "exported_stock", "signed", "author_role",
+    "publication", "product_type", "handle", "parent", "variant", "attribute_name",
+    "attribute_value", "option_value", "ignore"});
 // clang-format on
 static_assert(kColumnNames.size() == static_cast<size_t>(Column::kIgnore) + 1);
 

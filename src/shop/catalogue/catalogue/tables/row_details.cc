@@ -273,6 +273,8 @@ void read_shop_fields(Row& row) {
   Book& book = row.result.book;
   book.shelf_location = line_of(row, Column::kShelfLocation);
   book.sales_rank = positive_number(row, Column::kSalesRank);
+  book.protected_fields = split_items(row.cells.first(Column::kProtectedFields), ";,");
+  row.result.release_fields = split_items(row.cells.first(Column::kReleaseFields), ";,");
   const std::string_view embargo = row.cells.first(Column::kEmbargoDate);
   book.embargo_date = read_date(embargo);
   if (book.embargo_date.empty()) book.embargo_date = embargo;  // validate() refuses it.

@@ -432,7 +432,7 @@ std::string export_header() {
          "id,isbn13,title,subtitle,authors,contributors,publisher,binding,series,volume,"
          "other_titles,year,publication_date,language,subjects,description,price,currency,stock,"
          "supplier_availability,condition,condition_note,barcodes,cover_url,edition,page_count,"
-         "shelf_location,sales_rank,staff_pick,embargo_date,exported_stock\r\n";
+         "shelf_location,sales_rank,staff_pick,embargo_date,protected_fields,exported_stock\r\n";
 }
 
 std::string export_record(const Book& book, std::optional<int64_t> stock,
@@ -471,6 +471,7 @@ std::string export_record(const Book& book, std::optional<int64_t> stock,
                                     number(book.sales_rank),
                                     book.staff_pick ? "yes" : "",
                                     book.embargo_date,
+                                    exported_list(book.protected_fields),
                                     number(stock)};
   for (std::string& cell : cells) cell = tables::exported_cell(cell);
   return absl::StrJoin(cells, ",") + "\r\n";

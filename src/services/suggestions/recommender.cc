@@ -77,8 +77,9 @@ constexpr size_t kBookAnchorsMax = 10;
 constexpr size_t kHistoryAnchorsMax = 10;
 constexpr int64_t kNotIndexedRetryMs = 5'000;
 
+// Not UNAVAILABLE, which would open the circuit breaker while a large catalogue is being embedded.
 absl::Status not_indexed() {
-  return rpc::make_error(absl::StatusCode::kUnavailable, "not_indexed",
+  return rpc::make_error(absl::StatusCode::kAborted, "not_indexed",
                          "these books have no embedding yet; retry later", /*retryable=*/true,
                          kNotIndexedRetryMs);
 }

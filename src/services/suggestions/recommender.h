@@ -44,7 +44,7 @@ class Recommender {
   // purchases and sold-out books. Returns the recent bestsellers if there are no anchors.
   //
   // Fails with NOT_FOUND `unknown_book` if none of the query's books is in the catalogue, and with
-  // the retryable UNAVAILABLE `not_indexed` if no anchor has an embedding yet and no other source
+  // the retryable ABORTED `not_indexed` if no anchor has an embedding yet and no other source
   // has candidates.
   absl::StatusOr<std::vector<Suggestion>> suggest(const Query& query, base::Deadline deadline);
   // Returns the subset of `book_ids` that is in stock. Used to revalidate cached replies.

@@ -192,7 +192,7 @@ TEST_F(SuggestionsService, RejectsInvalidLimitOrCart) {
 TEST_F(SuggestionsService, BookWithoutEmbeddingReturnsRetryableError) {
   catalogue_->put({"new", "New", {"Somebody"}, {}, ""});
   const absl::Status status = similar("new").status();
-  EXPECT_EQ(status.code(), absl::StatusCode::kUnavailable);
+  EXPECT_EQ(status.code(), absl::StatusCode::kAborted);
   EXPECT_EQ(code(status), "not_indexed");
   EXPECT_TRUE(rpc::error_detail_of(status)->retryable);
 }

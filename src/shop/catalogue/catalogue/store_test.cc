@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "catalogue/lists.h"
 #include "gtest/gtest.h"
 #include "postgres/listener.h"
 #include "tests/fakes/postgres/test_database.h"
@@ -107,14 +108,14 @@ TEST_F(CatalogueStore, PaginationVisitsEveryBookOnceInEachSortOrder) {
       std::vector<SortKey> seen, by_number;
       BrowseRequest request{.sort = sort, .limit = limit};
       do {
-        const auto page = store().list(request, deadline());
+        const auto page = list_books(database().pool(), request, deadline());
         ASSERT_TRUE(page.ok()) << page.status();
         ASSERT_LE(page->books.size(), limit);
         for (const ListedBook& listed : page->books) seen.push_back(sort_key(listed.book));
         request.cursor = page->next_cursor;
       } while (!request.cursor.empty());
       for (request.page = 1; by_number.size() < books.size(); ++request.page) {
-        const auto page = store().list(request, deadline());
+        const auto page = list_books(database().pool(), request, deadline());
         ASSERT_TRUE(page.ok() && !page->books.empty()) << page.status();
         for (const ListedBook& listed : page->books) by_number.push_back(sort_key(listed.book));
       }
@@ -128,11 +129,13 @@ TEST_F(CatalogueStore, PaginationVisitsEveryBookOnceInEachSortOrder) {
 
 TEST_F(CatalogueStore, ListsTitlesInDescendingOrder) {
   upsert({book("a", "A"), book("b", "B"), book("c", "C")});
-  const auto first = store().list({.sort = Sort::kTitleDescending, .limit = 2}, deadline());
+  const auto first =
+      list_books(database().pool(), {.sort = Sort::kTitleDescending, .limit = 2}, deadline());
   ASSERT_TRUE(first.ok()) << first.status();
   EXPECT_EQ(first->books.front().book.id, "c");
   const auto last =
-      store().list({.sort = Sort::kTitleDescending, .cursor = first->next_cursor}, deadline());
+      list_books(database().pool(), {.sort = Sort::kTitleDescending, .cursor = first->next_cursor},
+                 deadline());
   ASSERT_TRUE(last.ok() && last->books.size() == 1) << last.status();
   EXPECT_EQ(last->books.front().book.id, "a");
 }
@@ -140,7 +143,7 @@ TEST_F(CatalogueStore, ListsTitlesInDescendingOrder) {
 TEST_F(CatalogueStore, PagePastEndIsEmpty) {
   upsert({book("a", "A")});
   for (const size_t number : {2, 1'000'000}) {
-    const auto page = store().list({.page = number}, deadline());
+    const auto page = list_books(database().pool(), {.page = number}, deadline());
     ASSERT_TRUE(page.ok()) << page.status();
     EXPECT_TRUE(page->books.empty() && page->next_cursor.empty());
   }
@@ -162,8 +165,8 @@ TEST_F(CatalogueStore, ListReturnsOnlyBooksMatchingAllFilters) {
     size_t found = 0;
     std::string cursor;
     do {
-      const auto page =
-          store().list({.filters = filters, .limit = 2, .cursor = cursor}, deadline());
+      const auto page = list_books(database().pool(),
+                                   {.filters = filters, .limit = 2, .cursor = cursor}, deadline());
       EXPECT_TRUE(page.ok()) << page.status();
       if (!page.ok()) return found;
       found += page->books.size();
@@ -195,14 +198,14 @@ TEST_F(CatalogueStore, ListReturnsOnlyBooksMatchingAllFilters) {
 
 TEST_F(CatalogueStore, CursorAtLastBookReturnsEmptyPage) {
   upsert({book("a", "A"), book("b", "B")});
-  const auto page = store().list({.cursor = "b"}, deadline());
+  const auto page = list_books(database().pool(), {.cursor = "b"}, deadline());
   ASSERT_TRUE(page.ok()) << page.status();
   EXPECT_TRUE(page->books.empty());
 }
 
 TEST_F(CatalogueStore, RejectsUnknownCursor) {
   upsert({book("a", "A")});
-  EXPECT_EQ(store().list({.cursor = "made-up"}, deadline()).status().code(),
+  EXPECT_EQ(list_books(database().pool(), {.cursor = "made-up"}, deadline()).status().code(),
             absl::StatusCode::kInvalidArgument);
 }
 
@@ -233,6 +236,18 @@ TEST_F(CatalogueStore, UpsertNotifiesListenersOnlyOnChange) {
   ASSERT_TRUE(second.ok() && second->has_value());
   EXPECT_EQ((*second)->payload, std::to_string(store().get("a", deadline())->revision));
   EXPECT_LT(std::stoll((*first)->payload), std::stoll((*second)->payload));
+}
+
+TEST_F(CatalogueStore, WritesJoinAndSplitWorks) {
+  const auto work = [](const char* id) { return store().get(id, deadline())->work_id; };
+  upsert({book("b", "Tides"), book("c", "Reefs")});
+  EXPECT_EQ(work("b"), "");
+  Book link = book("a", "Tides");
+  link.other_titles = {"Reefs"};
+  upsert({link});
+  EXPECT_EQ(work("a") + work("b") + work("c"), "aaa");
+  upsert({book("a", "Charts")});
+  EXPECT_EQ(work("a") + work("b") + work("c"), "");
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Storage, filters and facet counts of the fields by which the trade describes a book.
 #include <gtest/gtest.h>
 
+#include "catalogue/lists.h"
 #include "catalogue/search/facet_counts.h"
 #include "catalogue/store.h"
 #include "tests/fakes/postgres/test_database.h"
@@ -33,7 +34,7 @@ class TradeFields : public testing::Test {
     Ids ids;
     BrowseRequest request{.filters = filters, .limit = 2};
     do {
-      const auto page = Store(pool()).list(request, deadline());
+      const auto page = list_books(pool(), request, deadline());
       EXPECT_TRUE(page.ok()) << page.status();
       if (!page.ok()) break;
       for (const ListedBook& each : page->books) ids.push_back(each.book.id);

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/pending/disjoint_sets.hpp>
 #include <map>
+#include <numeric>
 #include <set>
 
 #include "absl/strings/ascii.h"
@@ -222,7 +222,21 @@ std::map<double, std::vector<WorkName>> split_by_volume(const std::vector<WorkNa
   return {{1, names}};
 }
 
-using WorkSets = boost::disjoint_sets_with_storage<>;
+// Disjoint sets of book indices, with path halving.
+class WorkSets {
+ public:
+  explicit WorkSets(size_t size) : parents_(size) {
+    std::iota(parents_.begin(), parents_.end(), 0);
+  }
+  size_t find_set(size_t book) {
+    while (parents_[book] != book) book = parents_[book] = parents_[parents_[book]];
+    return book;
+  }
+  void union_set(size_t a, size_t b) { parents_[find_set(a)] = find_set(b); }
+
+ private:
+  std::vector<size_t> parents_;
+};
 
 void link_by_subtitle(const std::vector<WorkName>& names, WorkSets& works) {
   std::map<Words, size_t> books;

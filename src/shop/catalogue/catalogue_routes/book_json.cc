@@ -12,7 +12,7 @@ void set_unless_empty(json::Object& object, const char* name, std::string_view t
   if (!text.empty()) object[name] = std::string(text);
 }
 
-// Sets the members in which the offers of one ISBN differ.
+// Sets the members in which the offers of one work differ.
 void set_offer_members(json::Object& object, const catalogue::Book& book) {
   set_unless_empty(object, "binding", name_of(book.binding));
   set_unless_empty(object, "condition", name_of(book.condition));
@@ -75,6 +75,11 @@ json::Object book_fields_json(const catalogue::Book& book) {
 json::Object offer_json(const catalogue::Book& book, std::optional<int64_t> available) {
   json::Object object;
   object["id"] = book.id;
+  object["title"] = book.title;
+  object["language"] = book.language;
+  set_unless_empty(object, "isbn13", book.isbn13.value_or(""));
+  set_unless_empty(object, "publisher", book.publisher);
+  set_unless_empty(object, "edition", book.edition);
   set_offer_members(object, book);
   set_availability(object, book, available);
   return object;

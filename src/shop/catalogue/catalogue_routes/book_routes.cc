@@ -2,6 +2,7 @@
 
 #include "api/request_headers.h"
 #include "base/bytes.h"
+#include "catalogue/lists.h"
 #include "catalogue_routes/book_json.h"
 #include "catalogue_routes/book_search.h"
 #include "catalogue_routes/exclusion_routes.h"
@@ -25,7 +26,8 @@ constexpr api::Route kListBooks{
         "With `q`, returns the best matches from keyword search, semantic search or both. You can "
         "search by title, by author (surname first or last, or spelled phonetically), by series "
         "and volume (`dune 3`), by ISBN-10 or ISBN-13 in any format, or by a scanned barcode. "
-        "Search ignores case and accents, and tolerates a typo. If the shop has multilingual "
+        "Search ignores case and accents, and tolerates a typo. The last word may be unfinished, "
+        "and quotation marks mean a phrase. If the shop has multilingual "
         "search turned on, the query may be in another language than the books. If no book "
         "matches, `items` is empty and `suggestions` lists near matches.\n\n"
         "A search returns at most 150 results. Each page is computed separately, so pages are "
@@ -72,11 +74,18 @@ constexpr api::Route kListBooks{
           "Returns only books that cost at most this amount, in minor units of their currency."},
          {"in_stock", R"({"type": "boolean", "default": false})",
           "If `true`, returns only books that are in stock."},
+         {"group", R"({"type": "string", "enum": ["work"]})",
+          "Returns one offer for all copies, formats and editions of a work: an available one if "
+          "possible, "
+          "and a new one before a used one. Omits sold used copies. The counts are of works."},
          {"sort", R"({"type": "string",
                       "enum": ["relevance", "title", "-title", "price", "-price", "year", "-year",
-                               "newest"]})",
+                               "newest", "featured"]})",
           "The sort order of the books or search results. A leading `-` reverses it, and `newest` "
-          "is an alias of `-year`. Ties are sorted by title. The default, `relevance`, puts the "
+          "is an alias of `-year`. `featured` is `newest` with the available books first, or with "
+          "`q` "
+          "`relevance`. Titles sort without a leading article, and break ties. The default, "
+          "`relevance`, puts the "
           "best match first, or without `q` sorts by title, or by volume if `series` is set."},
          api::page_limit(100, 20, "The maximum number of books per page."),
          {"page", R"({"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1})",
@@ -121,7 +130,7 @@ api::Result book_response(catalogue::Store& store, api::Call& call) {
   BOOKSTORE_RETURN_IF_ERROR(listed.status());
   // Like the stock, the other offers are optional: the book is served without them on an error.
   const auto offers =
-      store.other_offers(listed->book, deadline).value_or(std::vector<catalogue::Book>());
+      store.other_offers(*listed, deadline).value_or(std::vector<catalogue::Book>());
   std::vector<std::string> book_ids = {book_id};
   for (const catalogue::Book& offer : offers) book_ids.push_back(offer.id);
   const auto stock = available_or_none(call.pool(), book_ids, deadline);
@@ -162,6 +171,36 @@ api::DeferredResult get_book(catalogue::Store& store, api::Call& call) {
   if (!ids::valid_book_id(call.path("id"))) return api::problem("no_such_book");
   return call.dispatch(
       [&store](api::Call& dispatched) { return book_response(store, dispatched); });
+}
+
+constexpr api::Route kGetHighlights{
+    .method = "GET",
+    .path = "/v1/highlights",
+    .id = "getHighlights",
+    .tag = "books",
+    .summary = "List the books for the home page",
+    .description =
+        "Returns the staff picks, the bestsellers and the newest books. All are available, and "
+        "each list has one offer per work.",
+    .caller = api::Caller::kAnyone,
+    .limit = api::Limit::kSearch,
+    .dispatch = api::Dispatch::kCatalogue,
+    .parameters = {api::page_limit(24, 6, "The maximum number of books per list.")},
+    .responses = {{200, "The lists, which may be empty.", "Highlights"}},
+};
+absl::StatusOr<json::Object> get_highlights(api::Call& call) {
+  using enum catalogue::Highlight;
+  BOOKSTORE_ASSIGN_OR_RETURN(const int64_t limit, call.number("limit"));
+  const auto deadline = call.deadline();
+  json::Object body;
+  for (const auto& [name, kind] :
+       {std::pair("picks", kPicks), {"bestsellers", kBestsellers}, {"new_books", kNewBooks}}) {
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto books,
+        catalogue::list_highlights(call.pool(), kind, static_cast<size_t>(limit), deadline));
+    body[name] = books_json(call.pool(), books, /*by_work=*/true, deadline);
+  }
+  return body;
 }
 
 constexpr api::Route kGetCover{
@@ -211,6 +250,7 @@ void add_routes(api::Routes& routes, const Services& services) {
   const auto cache = stale_cache(services.search_pool.clock());
   routes.add(kListBooks, list_books, services).wrap = cache;
   routes.add(kGetBook, get_book, std::ref(services.store)).wrap = cache;
+  routes.add(kGetHighlights, get_highlights);
   routes.add(kGetCover, get_cover);
   add_recommendation_routes(routes, services.suggestions);
   add_edit_routes(routes);

@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "catalogue/book_names.h"
+#include "catalogue/lists.h"
 #include "catalogue/search/keyword_search.h"
 #include "catalogue/search/rank_fusion.h"
 #include "catalogue/search/trade_numbers.h"
@@ -34,6 +35,8 @@ struct BookPage {
   std::string corrected_query;                     // Empty if the query was used as given.
   std::vector<catalogue::ListedBook> near_misses;  // Closest books if there is no match.
   std::optional<catalogue::FacetCounts> counts;    // Books per filter value; first page only.
+  std::set<std::string> matches = {};  // Of a search, on all pages. Its other books are related.
+  bool more_matches = false;
 };
 
 template <class Value>
@@ -53,15 +56,24 @@ json::Object counts_json(const catalogue::FacetCounts& counts) {
           {"in_stock", json::Array{json::Array{"true", counts.in_stock}}}};
 }
 
-// Counts the books per filter value, within the book ids `among` or, if that is nullopt, in the
-// whole catalogue. Returns nullopt after the first page or on a database error; the response then
-// has no counts. Blocks.
+json::Object work_json(const catalogue::WorkSummary& work, const std::string& currency) {
+  json::Object object{{"offers", work.offers}};
+  const auto add = [&](const char* name, int64_t count, int64_t from_minor) {
+    if (count > 0)
+      object[name] = {{"count", count}, {"from", json::encode(money::Money{currency, from_minor})}};
+  };
+  add("new", work.new_count, work.new_from_minor);
+  add("used", work.used_count, work.used_from_minor);
+  return object;
+}
+
+bool is_first_page(const catalogue::BrowseRequest& request) {
+  return request.page == 1 && request.cursor.empty();
+}
+
+// After a database error, the response has no counts.
 std::optional<catalogue::FacetCounts> counts_or_none(
-    catalogue::FacetCounter& counter, const catalogue::BrowseRequest& request,
-    const std::optional<std::vector<std::string>>& among, base::Deadline deadline) {
-  if (request.page > 1 || !request.cursor.empty()) return std::nullopt;
-  auto counts = among ? counter.count_among(*among, request.filters, deadline)
-                      : counter.count(request.filters, deadline);
+    absl::StatusOr<catalogue::FacetCounts> counts) {
   if (counts.ok()) return *std::move(counts);
   telemetry::Throttle("filter_count_failed", "", 5'000)
       .log(telemetry::Level::kWarning, {{"reason", base::describe(counts.status())}});
@@ -71,22 +83,20 @@ std::optional<catalogue::FacetCounts> counts_or_none(
 // Returns the page with its ETag and a Link header for the next page. Blocks on the database.
 http::Response page_response(const api::Call& call, const catalogue::BrowseRequest& request,
                              const BookPage& page, base::Deadline deadline) {
-  std::vector<std::string> book_ids;
-  for (const auto* books : {&page.books, &page.near_misses})
-    for (const auto& listed : *books) book_ids.push_back(listed.book.id);
-  const auto available = available_or_none(call.pool(), book_ids, deadline);
-  const auto to_json = [&](const catalogue::ListedBook& listed) {
-    return book_json(listed.book, find_available(available, listed.book.id));
-  };
-  json::Array items, near_misses;
-  for (const auto& listed : page.books) items.push_back(to_json(listed));
-  for (const auto& listed : page.near_misses)
-    near_misses.push_back(json::Object{{"reason", "near in meaning"}, {"book", to_json(listed)}});
+  json::Array items = books_json(call.pool(), page.books, request.filters.by_work, deadline);
+  for (size_t i = 0; !request.query.empty() && i < items.size(); ++i)
+    if (!page.matches.contains(page.books[i].book.id)) items[i].as_object()["related"] = true;
+  json::Array near_misses;
+  for (const json::Value& book : books_json(call.pool(), page.near_misses, false, deadline))
+    near_misses.push_back(json::Object{{"reason", "near in meaning"}, {"book", book}});
   json::Object body = api::page(std::move(items), page.next_cursor);
   if (page.counts) {
     body["total"] = page.counts->total;
     body["counts"] = counts_json(*page.counts);
+    if (page.counts->approximate) body["approximate"] = true;
   }
+  if (!request.query.empty()) body["matches"] = page.matches.size();
+  if (page.more_matches) body["more_matches"] = true;
   if (page.degraded) body["degraded"] = json::encode(*page.degraded);
   if (!page.corrected_query.empty()) body["did_you_mean"] = page.corrected_query;
   if (!near_misses.empty()) body["suggestions"] = std::move(near_misses);
@@ -130,7 +140,8 @@ catalogue::SearchLists lists_of(SearchResults results) {
   catalogue::SearchLists lists{.exact_matches = std::move((*results.keyword)->exact_matches),
                                .keyword = std::move((*results.keyword)->matches),
                                .has_known_term = (*results.keyword)->has_known_term,
-                               .known_term_share = (*results.keyword)->known_term_share};
+                               .known_term_share = (*results.keyword)->known_term_share,
+                               .identified = (*results.keyword)->identified};
   if (!results.semantic || !results.semantic->ok()) return lists;
   const contracts::suggestions::SearchReply& reply = **results.semantic;
   std::optional<catalogue::ModelHits> multilingual;
@@ -152,10 +163,10 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
         position_(position),
         deadline_(call.deadline()),
         semantic_wanted_(request_.mode != catalogue::SearchMode::kKeyword &&
-                         !catalogue::read_trade_numbers(request_.query).certain),
+                         !catalogue::read_trade_numbers(request_.query).certain &&
+                         catalogue::quoted_phrases(request_.query).empty()),
         semantic_requested_(semantic_wanted_ && position_.semantic),
-        unfiltered_requested_(request_.filters.any() && request_.page == 1 &&
-                              request_.cursor.empty()) {}
+        unfiltered_requested_(request_.filters.any() && is_first_page(request_)) {}
 
   void start() {
     if (semantic_requested_ && unfiltered_requested_)
@@ -167,7 +178,8 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
             .search(self->request_.query, filters, self->deadline_);
       };
       if (self->unfiltered_requested_)
-        self->store_result(&BookSearch::unfiltered_, search({}), std::nullopt);
+        self->store_result(&BookSearch::unfiltered_,
+                           search({.by_work = self->request_.filters.by_work}), std::nullopt);
       KeywordResult keyword = search(self->request_.filters);
       if (self->store_result(&BookSearch::filtered_, std::move(keyword), std::nullopt))
         call.reply(self->response());
@@ -228,33 +240,46 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     catalogue::SearchLists lists = lists_of(std::move(filtered_));
     position_.semantic = lists.semantic.has_value();
     const bool degraded = semantic_wanted_ && !(lists.semantic && lists.semantic_complete);
-    const auto near_miss_ids = catalogue::near_misses(lists, kNearMissesMax);
-    std::set<std::string> keyword_matches(lists.exact_matches.begin(), lists.exact_matches.end());
-    for (const catalogue::ScoredBook& found : lists.keyword) keyword_matches.insert(found.id);
-    auto ranked = catalogue::rank_results(request_.mode, std::move(lists));
-    // With an explicit sort order, drop semantic-only matches. Otherwise a loosely related book
-    // could come first, for example because it is the cheapest.
-    if (request_.sort != catalogue::Sort::kDefault && !keyword_matches.empty())
-      std::erase_if(ranked, [&](const std::string& id) { return !keyword_matches.contains(id); });
     if (degraded) page.degraded->push_back("semantic");
-    count(ranked, page);
+    const auto offers = catalogue::rank_results(request_.mode, lists);
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto ranked, arrange(offers, lists, page));
+    if (is_first_page(request_)) page.counts = count(offers);
+    if (page.counts) page.counts->total = std::ssize(ranked);
     BOOKSTORE_RETURN_IF_ERROR(read_page(ranked, page));
     if (ranked.empty()) {
-      BOOKSTORE_ASSIGN_OR_RETURN(page.near_misses, read_books(near_miss_ids));
+      BOOKSTORE_ASSIGN_OR_RETURN(page.near_misses,
+                                 read_books(catalogue::near_misses(lists, kNearMissesMax)));
     }
     return page_response(*call_, request_, page, deadline_);
   }
 
+  // Returns the ids to show, and records the matches among them.
+  absl::StatusOr<std::vector<std::string>> arrange(const std::vector<std::string>& offers,
+                                                   const catalogue::SearchLists& lists,
+                                                   BookPage& page) {
+    BOOKSTORE_ASSIGN_OR_RETURN(auto hits, catalogue::read_hits(call_->pool(), offers, deadline_));
+    std::vector<std::string> ids;
+    for (const catalogue::Hit& hit :
+         catalogue::arrange_hits(std::move(hits), lists, request_.filters.by_work)) {
+      ids.push_back(hit.id);
+      if (hit.match != catalogue::Match::kRelated) page.matches.insert(hit.id);
+    }
+    page.more_matches = lists.keyword.size() == catalogue::kListDepth &&
+                        std::ranges::count(lists.keyword, catalogue::Match::kRelated,
+                                           &catalogue::ScoredBook::match) == 0;
+    // Otherwise a loosely related book could come first, for example because it is the cheapest.
+    if (request_.sort != catalogue::Sort::kDefault && !page.matches.empty())
+      std::erase_if(ids, [&](const std::string& id) { return !page.matches.contains(id); });
+    return ids;
+  }
+
   // Counts the filter values among the results of the unfiltered search.
-  void count(const std::vector<std::string>& ranked, BookPage& page) {
-    if (unfiltered_requested_ && !unfiltered_.keyword->ok()) return;
-    page.counts = counts_or_none(
-        services_.facet_counter, request_,
-        unfiltered_requested_
-            ? catalogue::rank_results(request_.mode, lists_of(std::move(unfiltered_)))
-            : ranked,
-        deadline_);
-    if (page.counts) page.counts->total = static_cast<int64_t>(ranked.size());
+  std::optional<catalogue::FacetCounts> count(std::vector<std::string> offers) {
+    if (unfiltered_requested_) {
+      if (!unfiltered_.keyword->ok()) return std::nullopt;
+      offers = catalogue::rank_results(request_.mode, lists_of(std::move(unfiltered_)));
+    }
+    return counts_or_none(services_.facet_counter.count_among(offers, request_.filters, deadline_));
   }
 
   // Loads the books of the requested page.
@@ -305,7 +330,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
   const catalogue::BrowseRequest request_;
   catalogue::SearchPosition position_;
   const base::Deadline deadline_;
-  const bool semantic_wanted_;       // The mode includes it and the query is not a number.
+  const bool semantic_wanted_;       // The mode includes it and the query is no number or phrase.
   const bool semantic_requested_;    // Wanted, and the previous page used it too.
   const bool unfiltered_requested_;  // Also search without the filters.
   std::mutex mutex_;                 // Guards the results until all have arrived.
@@ -327,18 +352,42 @@ std::optional<int64_t> find_available(const std::map<std::string, int64_t>& avai
   return found == available.end() ? std::nullopt : std::optional(found->second);
 }
 
+json::Array books_json(postgres::Pool& pool, const std::vector<catalogue::ListedBook>& books,
+                       bool by_work, base::Deadline deadline) {
+  if (books.empty()) return {};
+  std::vector<std::string> book_ids, grouped_ids;
+  for (const catalogue::ListedBook& listed : books) {
+    book_ids.push_back(listed.book.id);
+    if (by_work && !listed.work_id.empty()) grouped_ids.push_back(listed.book.id);
+  }
+  const auto available = available_or_none(pool, book_ids, deadline);
+  std::vector<catalogue::WorkSummary> works;
+  if (!grouped_ids.empty())
+    works = catalogue::summarize_works(pool, grouped_ids, deadline).value_or(works);
+  json::Array items;
+  for (const catalogue::ListedBook& listed : books) {
+    json::Object item = book_json(listed.book, find_available(available, listed.book.id));
+    const auto work = std::ranges::find(works, listed.book.id, &catalogue::WorkSummary::book_id);
+    if (work != works.end()) item["work"] = work_json(*work, listed.book.price.currency);
+    items.push_back(std::move(item));
+  }
+  return items;
+}
+
 api::Result browse_books(const Services& services, api::Call& call,
                          const catalogue::BrowseRequest& request) {
   const auto deadline = call.deadline();
-  auto page = services.store.list(request, deadline);
+  auto counts = counts_or_none(services.facet_counter.count(request.filters, deadline));
+  const bool few_match =
+      request.filters.any() && counts && counts->total <= catalogue::FacetCounter::kExactMax;
+  auto page = catalogue::list_books(call.pool(), request, deadline, few_match);
   if (absl::IsInvalidArgument(page.status())) return api::invalid_cursor();
   BOOKSTORE_RETURN_IF_ERROR(page.status());
-  return page_response(
-      call, request,
-      {.books = std::move(page->books),
-       .next_cursor = std::move(page->next_cursor),
-       .counts = counts_or_none(services.facet_counter, request, std::nullopt, deadline)},
-      deadline);
+  return page_response(call, request,
+                       {.books = std::move(page->books),
+                        .next_cursor = std::move(page->next_cursor),
+                        .counts = is_first_page(request) ? std::move(counts) : std::nullopt},
+                       deadline);
 }
 
 api::DeferredResult search_books(const Services& services, api::Call& call,

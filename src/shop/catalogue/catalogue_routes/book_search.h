@@ -23,6 +23,11 @@ std::map<std::string, int64_t> available_or_none(postgres::Pool& pool,
 std::optional<int64_t> find_available(const std::map<std::string, int64_t>& available,
                                       const std::string& book_id);
 
+// Returns the API representations of `books` with their stock and, if `by_work`, the summaries of
+// their works. Both are omitted after a database error. Blocks.
+json::Array books_json(postgres::Pool& pool, const std::vector<catalogue::ListedBook>& books,
+                       bool by_work, base::Deadline deadline);
+
 // Returns one page of the books that match the filters of a request without a query. Blocks.
 api::Result browse_books(const Services& services, api::Call& call,
                          const catalogue::BrowseRequest& request);

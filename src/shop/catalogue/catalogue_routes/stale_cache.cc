@@ -43,7 +43,8 @@ std::string without_stock(const std::string& body) {
   page.erase("counts");
   for (const char* list : {"items", "other_offers"}) {
     if (json::Value* books = page.if_contains(list))
-      for (json::Value& book : books->as_array()) book.as_object().erase("available");
+      for (json::Value& book : books->as_array())
+        for (const char* name : {"available", "work"}) book.as_object().erase(name);
   }
   return json::write(*read);
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "api/request_headers.h"
 #include "base/bytes.h"
+#include "catalogue/lists.h"
 #include "catalogue/store.h"
 #include "catalogue_routes/book_search.h"
 #include "catalogue_routes/routes.h"
@@ -152,7 +153,7 @@ std::optional<catalogue::BrowseRequest> crawlable_list(const QueryParameters& pa
 api::Result list_page(const PageSources& sources, api::Call& call,
                       const catalogue::BrowseRequest& list, QueryParameters filter) {
   const PageResponder responder(sources, call.request());
-  const auto found = catalogue::Store(call.pool()).list(list, call.deadline());
+  const auto found = catalogue::list_books(call.pool(), list, call.deadline());
   if (absl::IsInvalidArgument(found.status()))  // The cursor's book has been deleted.
     return responder.not_found(kHomePagePattern);
   BOOKSTORE_RETURN_IF_ERROR(found.status());

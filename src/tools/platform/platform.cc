@@ -529,6 +529,7 @@ absl::Status Platform::wait_until_ready(const ServiceInstance& service) {
 // Waits while the suggestions service embeds new books. A timeout is not an error: the platform is
 // usable and embedding continues in the background.
 absl::Status Platform::wait_for_vectors() {
+  constexpr uint64_t kAwaitedVectorsMax = 10'000;  // More would take most of the timeout.
   rpc::Client client({.peer = "suggestions", .addresses = {endpoints_.grpc_address("suggestions")}},
                      clock_, random_);
   const base::SteadyMs started_ms = clock_.steady_ms();
@@ -543,6 +544,7 @@ absl::Status Platform::wait_for_vectors() {
       multilingual_in_use_ = status->has_multilingual_indexed();
       const uint64_t indexed = status->indexed() + status->multilingual_indexed();
       const uint64_t total = status->books() * (multilingual_in_use_ ? 2 : 1);
+      if (total > indexed + kAwaitedVectorsMax) break;
       const bool done = indexed >= total;
       if (shown || !done)
         console_.progress({.description = "vectors",

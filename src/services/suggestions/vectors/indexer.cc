@@ -18,7 +18,7 @@ constexpr char kCatalogueChannel[] = "catalogue_changed";  // db/migrations/0001
 constexpr base::DurationMs kIndexStatementTimeoutMs = 10'000;
 constexpr base::DurationMs kUrgentReleaseTimeoutMs = 1'000;
 // Lowers the thread's priority, so that an import does not slow down checkouts on the same host.
-constexpr int kNiceness = 10;
+constexpr int kNiceness = 19;
 
 postgres::OutageLog& indexing_outages() {
   static auto& log = *new postgres::OutageLog("indexing_failed", "indexing_resumed");
@@ -130,8 +130,12 @@ absl::Status Indexer::run_pass() {
     BOOKSTORE_ASSIGN_OR_RETURN(last, index_batch(last));
     if (last.empty()) break;
     changed = true;
-    if (clock_.steady_ms() - refreshed_ms < config_.status_interval_ms) continue;
+    if (clock_.steady_ms() - refreshed_ms < scaled_interval_ms(config_.status_interval_ms))
+      continue;
+    const uint64_t indexed = last_status_.indexed;
     BOOKSTORE_RETURN_IF_ERROR(refresh_status());
+    if (last_status_.indexed > indexed)
+      last.clear();  // Books that were stocked meanwhile are next.
     refreshed_ms = clock_.steady_ms();
   }
   if (stopping()) return absl::OkStatus();
@@ -150,14 +154,36 @@ absl::Status Indexer::refresh_status() {
   covered_.set(static_cast<double>(status.covered));
   books_.set(static_cast<double>(status.book_count));
   if (config_.on_status) config_.on_status(status);
-  if (status.indexed < status.book_count) {
-    set_lag_reason(absl::StrCat(status.indexed, " of ", status.book_count, " books are embedded"));
-  }
+  if (status.indexed < status.book_count)
+    set_lag_reason(describe_progress());
+  else
+    backlog_since_ms_.reset();
   return absl::OkStatus();
 }
 
-// Embeds the next batch of pending books with ids above `after`. Returns the last book's id, or ""
-// if there were none.
+base::DurationMs Indexer::scaled_interval_ms(base::DurationMs interval_ms) const {
+  constexpr uint64_t kBooksPerInterval = 30'000;
+  return interval_ms * static_cast<int64_t>(1 + last_status_.book_count / kBooksPerInterval);
+}
+
+std::string Indexer::describe_progress() {
+  constexpr base::DurationMs kMeasuredMinMs = 10'000;
+  const uint64_t indexed = last_status_.indexed, books = last_status_.book_count;
+  std::string text = absl::StrCat(indexed, " of ", books, " books are embedded");
+  if (!backlog_since_ms_ || indexed <= indexed_before_backlog_) {
+    backlog_since_ms_ = clock_.steady_ms();
+    indexed_before_backlog_ = indexed;
+  } else if (const auto elapsed_ms = clock_.steady_ms() - *backlog_since_ms_;
+             elapsed_ms >= kMeasuredMinMs) {
+    const uint64_t left_ms =
+        (books - indexed) * static_cast<uint64_t>(elapsed_ms) / (indexed - indexed_before_backlog_);
+    absl::StrAppend(&text, ", about ", left_ms / 60'000 + 1, " min left");
+  }
+  return text;
+}
+
+// Embeds the next batch of pending books after the position `after`. Returns its last position, or
+// "" if there were none.
 absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
   const base::SteadyMs started_ms = clock_.steady_ms();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto pending,
@@ -183,12 +209,13 @@ absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
   BOOKSTORE_RETURN_IF_ERROR(store_.save(embedded, deadline()));
   embedded_.increment(embedded.size());
   batch_seconds_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
-  return pending.back().book.id;
+  return pending.back().position;
 }
 
 absl::Status Indexer::wait_for_change(const std::stop_token& stop) {
   const std::stop_callback interrupt(stop, [this] { listener_->interrupt(); });
-  const base::DurationMs wait_ms = lease_denied_ ? config_.lease_poll_ms : config_.recheck_ms;
+  const base::DurationMs wait_ms =
+      lease_denied_ ? scaled_interval_ms(config_.lease_poll_ms) : config_.recheck_ms;
   // An import sends one notification per transaction. A single pass handles all that are pending.
   return listener_->wait_for_any(base::Deadline::after(clock_, wait_ms)).status();
 }

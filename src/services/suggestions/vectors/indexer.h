@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -35,7 +36,8 @@ class Indexer {
     size_t batch_size = 32;  // Books per batch.
     // Starts a pass after this long without a notification, in case one was lost.
     base::DurationMs recheck_ms = 60'000;
-    // Interval between progress counts during a pass. A count reads every row.
+    // Interval between progress counts during a pass. A count reads every row, so this and
+    // `lease_poll_ms` grow with the catalogue.
     base::DurationMs status_interval_ms = 2'000;
     // The lease is renewed for this long before each batch. If a batch takes longer, another
     // replica may compute it too, which is harmless.
@@ -80,6 +82,8 @@ class Indexer {
   absl::Status follow_progress();
   absl::StatusOr<std::string> index_batch(const std::string& after);
   absl::Status refresh_status();
+  base::DurationMs scaled_interval_ms(base::DurationMs interval_ms) const;
+  std::string describe_progress();
   absl::Status wait_for_change(const std::stop_token& stop);
   void set_lag_reason(std::string reason);
   bool stopping() const { return task_.stop_requested(); }
@@ -102,6 +106,9 @@ class Indexer {
   int64_t retries_ = 0;                           // Consecutive failures. Used only by task_.
   Store::IndexStatus last_status_;                // Used only by task_.
   bool lease_denied_ = false;  // Another process holds the lease. Used only by task_.
+  // The start of the present backlog, for its remaining time. Used only by task_.
+  std::optional<base::SteadyMs> backlog_since_ms_;
+  uint64_t indexed_before_backlog_ = 0;
   base::PeriodicTask task_;
 };
 

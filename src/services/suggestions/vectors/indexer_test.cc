@@ -8,6 +8,7 @@
 #include <future>
 #include <optional>
 
+#include "suggestions/vectors/book_text.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
 
 namespace bookstore::suggestions {
@@ -290,6 +291,15 @@ TEST_F(IndexerTest, ReportsLagAndStopsPromptlyWithoutDatabase) {
   indexer.start();
   EXPECT_NE(indexer.lag_reason(), "");
 }  // The destructor must not wait for the one-minute backoff.
+
+TEST_F(IndexerTest, EmbedsBooksInStockFirst) {
+  for (int i = 10; i < 20; ++i) catalogue_->put(plain_book("a" + std::to_string(i)), /*stock=*/0);
+  catalogue_->put(plain_book("z"));
+  ASSERT_TRUE(indexer_->catch_up().ok());
+  const auto texts = model_.take_texts();
+  ASSERT_EQ(texts.size(), 11u);
+  EXPECT_EQ(texts[0], book_text(plain_book("z")));
+}
 
 }  // namespace
 }  // namespace bookstore::suggestions

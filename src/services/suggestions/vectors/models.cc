@@ -56,6 +56,14 @@ absl::Status ServedModel::build_index_and_check(const Store::IndexStatus& status
   return absl::OkStatus();
 }
 
+void ServedModel::build_index_early(const Store::IndexStatus& status) {
+  constexpr uint64_t kEarlyVectorsMin = 10'000;
+  if (status.covered < kEarlyVectorsMin || vectors_.indexed()) return;
+  if (status.book_count >= status.covered + kEarlyVectorsMin)
+    index_.build(status.covered, /*workers=*/0).IgnoreError();
+  vectors_.set_indexed(index_.usable().value_or(false));
+}
+
 std::string ServedModel::check_error() const {
   const std::lock_guard lock(mutex_);
   return check_error_;
@@ -107,6 +115,9 @@ Indexer::Config Models::multilingual_indexer_config() {
   Indexer::Config config;
   config.conninfo = conninfo_;
   config.other_revisions = {current_->revision()};
+  config.on_status = [this](const Store::IndexStatus& status) {
+    multilingual_->build_index_early(status);
+  };
   config.on_caught_up = [this](const Store::IndexStatus& status) {
     return multilingual_->build_index_and_check(status);
   };
@@ -118,6 +129,7 @@ Indexer::Config Models::indexer_config() {
   config.conninfo = conninfo_;
   if (multilingual_ != nullptr) config.other_revisions = {multilingual_->revision()};
   config.on_status = [this](const Store::IndexStatus& status) {
+    current_->build_index_early(status);
     const bool needs_previous = previous_ != nullptr && status.covered < status.book_count;
     if (needs_previous)
       previous_->refresh_coverage(base::Deadline::after(pool_.clock(), kCountTimeoutMs));

@@ -44,6 +44,9 @@ class ServedModel {
   // embeddings, then runs IntegrityCheck. Returns only database errors; see check_error() for the
   // check's result. Call it on the indexer's thread after each pass.
   absl::Status build_index_and_check(const Store::IndexStatus& status);
+  // Builds the index during a long backlog, in which every query would otherwise scan all vectors.
+  // A failure is retried at the next call, and reported by build_index_and_check().
+  void build_index_early(const Store::IndexStatus& status);
   // Returns the problem that the last integrity check found, or "" if there was none or no check
   // has run.
   std::string check_error() const;

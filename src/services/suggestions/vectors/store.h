@@ -46,9 +46,11 @@ class Store {
   struct Pending {
     Book book;
     int64_t book_revision = 0;
-    std::string stored_hash;  // Text hash of this model's outdated embedding, or empty.
+    std::string stored_hash;    // Text hash of this model's outdated embedding, or empty.
+    std::string position = {};  // For the next call of pending().
   };
-  // Returns up to `limit` pending books with ids above `after`, in id order.
+  // Returns up to `limit` pending books after the position `after`, or "" for the start: those that
+  // have had copies first, each part in id order.
   absl::StatusOr<std::vector<Pending>> pending(const std::string& after, size_t limit,
                                                base::Deadline deadline);
 

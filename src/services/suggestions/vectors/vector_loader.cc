@@ -72,15 +72,15 @@ absl::Status VectorLoader::compute(uint64_t missing, LoadedVectors& loaded,
   return absl::OkStatus();
 }
 
-// Embeds the next batch of pending books with ids above `last` and returns how many were computed.
-// Sets `last` to the batch's last id, or to "" if there were none.
+// Embeds the next batch of pending books after the position `last` and returns how many were
+// computed. Sets `last` to the batch's last position, or to "" if there were none.
 absl::StatusOr<uint64_t> VectorLoader::load_after(std::string& last,
                                                   const std::function<void(size_t)>& done) {
   const auto deadline = [&] {
     return base::Deadline::after(pool_.clock(), kLoadStatementTimeoutMs);
   };
   BOOKSTORE_ASSIGN_OR_RETURN(const auto pending, store_.pending(last, kBatchSize, deadline()));
-  last = pending.empty() ? "" : pending.back().book.id;
+  last = pending.empty() ? "" : pending.back().position;
   std::vector<std::string> texts;
   std::vector<Store::Embedded> books;
   std::vector<Store::Unchanged> unchanged;

@@ -1,3 +1,4 @@
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -132,6 +133,7 @@ absl::StatusOr<std::vector<LabelledLoader>> open_loaders(const ImportOptions& op
 
 absl::Status compute_import_vectors(const std::vector<LabelledLoader>& loaders,
                                     terminal::Console& console) {
+  setpriority(PRIO_PROCESS, 0, 19);  // Yields to the shop. The encoding threads inherit this.
   for (const LabelledLoader& model : loaders) {
     const auto loaded =
         model.loader->run([&](const base::Progress& progress) { console.progress(progress); });

@@ -22,7 +22,7 @@ void TestCatalogue::clear() {
 void TestCatalogue::put(const Book& book, int64_t stock) {
   run("INSERT INTO catalogue.book (book_id, title, authors, year, language, subjects, description, "
       "price_minor, currency, initial_stock, revision) "
-      "VALUES ($1, $2, $3::text[], 2000, 'en', $4::text[], $5, 1000, 'EUR', 5, "
+      "VALUES ($1, $2, $3::text[], 2000, 'en', $4::text[], $5, 1000, 'EUR', 0, "
       "nextval('catalogue.book_revision')) "
       "ON CONFLICT (book_id) DO UPDATE SET title = excluded.title, authors = excluded.authors, "
       "subjects = excluded.subjects, description = excluded.description, "

@@ -1,9 +1,11 @@
 """Similar books and exclusions on a running platform, with the sample catalogue and with real titles."""
 import csv
 import gzip
+import random
 import re
 import shlex
 import sys
+import urllib.parse
 
 import pytest
 
@@ -70,8 +72,12 @@ def test_documented_commands_exclude_a_book_until_it_is_included(shop):
              {entry["action"] for entry in shop.json("audit-log")["items"]}, "the audit entries")
 
 
-@pytest.mark.skipif(not GOODBOOKS.exists(), reason="the goodbooks-10k titles are absent")
-def test_titles_without_subjects_lead_only_to_their_author_or_series_and_not_to_their_sets(shop, tmp_path):
+@pytest.fixture(scope="module")
+def books(shop, tmp_path_factory):
+    """Imports the goodbooks titles."""
+    if not GOODBOOKS.exists():
+        pytest.skip("the goodbooks-10k titles are absent")
+    tmp_path = tmp_path_factory.mktemp("goodbooks")
     with gzip.open(GOODBOOKS, "rt", newline="") as source:
         books = {"gb_" + book["book"]: book for book in csv.DictReader(source)}
     with open(tmp_path / "books.csv", "w", newline="") as target:
@@ -79,7 +85,25 @@ def test_titles_without_subjects_lead_only_to_their_author_or_series_and_not_to_
             [book_id, book["title"], book["authors"], "9.00", "EUR", 5] for book_id, book in books.items()])
     shop.run("import", tmp_path / "books.csv")
     wait_until_indexed(shop)
+    return books
 
+
+def test_half_typed_titles_come_first(shop, books, pytestconfig):
+    def words(title):
+        return re.sub(r"\W+", " ", title.lower()).strip()
+
+    titles = [title for book in books.values() if len(title := book["title"].split(" (")[0].split()) >= 3]
+    missed = {}
+    for *start, last in random.Random(pytestconfig.getoption("seed")).sample(titles, 200):
+        query = " ".join([*start, last[:2]])
+        items = request(shop, "GET", "/v1/books?" + urllib.parse.urlencode({"q": query, "group": "work"})).json["items"]
+        if not (items and words(items[0]["title"]).startswith(words(query))):
+            missed[query] = items and items[0]["title"]
+    print(f"{200 - len(missed)} of 200 first; missed: {missed}")
+    assert len(missed) <= 6
+
+
+def test_titles_without_subjects_lead_only_to_their_author_or_series_and_not_to_their_sets(shop, books):
     def offered(title):
         book_id = next(key for key, book in books.items() if book["title"].startswith(title))
         return similar(shop, book_id, 20)

@@ -104,5 +104,20 @@ TEST_F(FacetCountsTest, TimedOutCountCompletesInBackground) {
   EXPECT_EQ(cached->total, 3);
 }
 
+TEST_F(FacetCountsTest, LargeCatalogueEstimatesOnlyLargeCounts) {
+  // The padding, which is not indexed, makes the table large.
+  sql("INSERT INTO catalogue.book (book_id, title, authors, language, subjects, description, "
+      "price_minor, currency, initial_stock, revision, shelf_location) "
+      "SELECT n, 'T', '{}', 'fr', '{}', '', 1, 'EUR', 0, n, repeat('x', 1600) FROM "
+      "generate_series(1, 9000) n");
+  const FacetCounts estimate = count({});
+  EXPECT_TRUE(estimate.approximate);
+  EXPECT_NEAR(static_cast<double>(estimate.total), 9'003, 1'400);
+  EXPECT_EQ(count({.language = "de"}).total, 1);  // Requests the unfiltered counts again.
+  threads_.stop();
+  EXPECT_FALSE(count({}).approximate);
+  EXPECT_EQ(count({}).total, 9'003);
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue

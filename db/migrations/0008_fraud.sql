@@ -33,7 +33,7 @@ CREATE TABLE fraud.assessment (
   network   bigint NOT NULL,
   recipient bigint NOT NULL,
   features  real[] NOT NULL,  -- In the order of features.h, which only ever appends.
-  active    json   NOT NULL,  -- Version, scorer, score, verdict and largest contributions.
+  active    json   NOT NULL,  -- Version, scorer, score, verdict, forcing codes and largest contributions.
   shadow    json
 );
 CREATE INDEX assessment_by_time ON fraud.assessment (at_ms, order_id);

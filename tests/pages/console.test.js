@@ -189,6 +189,7 @@ test('a reviewer sees the contributions of the rules and the model, and can decl
   await review.locator('summary').press('Enter');
   await review.getByRole('row', { name: 'confirmed fraud for this e-mail address 0.50' }).waitFor();
   await review.getByText('Shadow model: 31 % probability of fraud, would review').waitFor();
+  await review.getByText('Verdict forced regardless of the score: card velocity.').waitFor();
   await review.getByRole('row', { name: 'confirmed frauds for this network in 7 days 2.41' }).waitFor();
   await review.getByLabel('Reason (recorded)').fill('the cardholder denies it');
   await review.getByLabel('Label as confirmed fraud').check();

@@ -68,12 +68,12 @@ const listed = ({ id, status, reason, version, updated_at, operator }) => ({
   id, status, reason, version, updated_at, created_at: updated_at, total, customer_name: operator.customer.name, fraud_score: operator.fraud.score, decide_until: null,
 });
 
-const scoring = (scorer, version, score, verdict, weights) => ({ scorer, version, score, verdict, contributions: Object.entries(weights).map(([code, weight]) => ({ code, weight })) });
+const scoring = (scorer, version, score, verdict, weights, forced_by = []) => ({ scorer, version, score, verdict, forced_by, contributions: Object.entries(weights).map(([code, weight]) => ({ code, weight })) });
 const LABEL = { order_id: TIMELINE_ID, label: 'fraud', source: 'chargeback', known_at: '2026-12-20T12:00:00Z', recorded_by: 'ada' };
 const ORDER_FRAUD = {
   assessment: {
     active: scoring('rules', 'rules-5', 0.62, 'review', { confirmed_fraud_email: 0.5, card_country_differs: 0.3, high_amount: 0.1 }),
-    shadow: scoring('model', 'model-2', 0.314, 'review', { network_frauds_7d: 2.41, card_attempts_1h: 0.8, amount: 0.35 }),
+    shadow: scoring('model', 'model-2', 0.314, 'review', { network_frauds_7d: 2.41, card_attempts_1h: 0.8, amount: 0.35 }, ['card_velocity']),
     subjects: ['card', 'email', 'address', 'network'],
   },
   label: LABEL,

@@ -48,7 +48,7 @@ function Scorer() {
   return (
     <Section title="Scoring" loaded={data !== null} error={error} retry={reload}>
       <p>{active?.error ? 'The active model cannot be loaded. Each instance keeps its last valid scorer, or uses the rules after a restart.'
-        : active ? <>The model <code>{active.version}</code> scores orders. Orders that the rules reject are still rejected.</> : <>The rules <code>{data?.rules_version}</code> score orders.</>}{' '}
+        : active ? <>The model <code>{active.version}</code> scores orders. Lists and rules can still force a verdict, which the order then shows.</> : <>The rules <code>{data?.rules_version}</code> score orders.</>}{' '}
         {data?.items.length ? 'A model is promoted only if it has beaten the current scorer on later orders.' : <>Once 30 orders are labelled as fraud, <code>./bookstore fraud train</code> can fit a model.</>}</p>
       <Table name="Stored models" headers={['Model', 'State', 'Created', 'By']}>{data?.items.map(({ version, state, created_at, created_by, error: invalid }) => (
         <tr key={version}>

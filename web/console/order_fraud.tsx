@@ -9,12 +9,12 @@ import { useChange, useResource } from './requests';
 import { NeedsScope } from './session';
 
 function Contributions({ scoring, shadow = false }: { scoring: Scoring; shadow?: boolean }) {
-  const { scorer, version, verdict, contributions } = scoring;
-  if (scorer === 'list') return shadow ? null : <p><b>{verdict === 'reject' ? 'Rejected' : 'Approved'} because the {contributions.map(({ code }) => describeReason(code)).join(' and the ')}.</b></p>;
+  const { scorer, version, verdict, contributions, forced_by } = scoring;
   const title = shadow ? `Shadow ${scorer}` : scorer === 'model' ? 'Model' : 'Rules';
   return (
     <div className="contributions">
       <p><b>{title}: {describeScore(scoring)}, {shadow && 'would '}{verdict}</b> <code className="soft wrap">{version}</code></p>
+      {forced_by.length > 0 && <p>Verdict forced regardless of the score: <b>{forced_by.map(describeReason).join('; ')}</b>.</p>}
       {contributions.length > 0 && <table>
         <thead><tr><th scope="col">Largest contributions</th><th scope="col" className="number">{scorer === 'model' ? 'Log-odds' : 'Weight'}</th></tr></thead>
         <tbody>{contributions.map(({ code, weight }) => <tr key={code}><td>{describeReason(code)}</td><td className="number">{weight.toFixed(2)}</td></tr>)}</tbody>

@@ -1,33 +1,31 @@
 #include "fraud_detection/assessment.h"
 
 #include <algorithm>
-#include <bitset>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace bookstore::fraud_detection {
 namespace {
 
-Score list_score(Verdict verdict, std::string reason) {
-  return {.value = verdict == Verdict::kReject ? 1.0 : 0.0,
-          .verdict = verdict,
-          .scorer = Scorer::kList,
-          .contributions = {{std::move(reason), verdict == Verdict::kReject ? 1.0 : 0.0}}};
-}
+struct ForcedVerdict {
+  Verdict verdict;
+  std::vector<std::string> codes;
+};
 
-std::optional<Score> decide_by_lists(const Features& features) {
+std::optional<ForcedVerdict> forced_by_lists(const Features& features) {
   for (size_t subject = 0; subject < kSubjectCount; ++subject) {
     if (features[index_of(static_cast<Subject>(subject), EvidenceFeature::kBlocked)] > 0) {
-      return list_score(Verdict::kReject, "blocked_" + std::string(kSubjectNames[subject]));
+      return ForcedVerdict{Verdict::kReject, {"blocked_" + std::string(kSubjectNames[subject])}};
     }
   }
   if (features[index_of(Subject::kCard, EvidenceFeature::kAllowed)] > 0) {
-    return list_score(Verdict::kApprove, "allowed_card");
+    return ForcedVerdict{Verdict::kApprove, {"allowed_card"}};
   }
   if (features[index_of(Subject::kEmail, EvidenceFeature::kAllowed)] > 0 &&
       features[index_of(Feature::kKnownCard)] > 0) {
-    return list_score(Verdict::kApprove, "allowed_email");
+    return ForcedVerdict{Verdict::kApprove, {"allowed_email"}};
   }
   return std::nullopt;
 }
@@ -58,48 +56,63 @@ Score decide_by_model(const Features& features, const Model& model) {
   return result;
 }
 
-// Returns the features that `model` takes into account for this order. Training keeps only one of
-// several equal features, so a term for the card's frauds also stands for a count of the card,
-// e-mail or billing address that is no higher.
-std::bitset<kFeatureCount> features_seen_by(const Model& model, const Features& features) {
-  constexpr std::array kFraudCounts = {EvidenceFeature::kFrauds24h, EvidenceFeature::kFrauds7d,
-                                       EvidenceFeature::kFrauds30d, EvidenceFeature::kFrauds365d};
-  std::bitset<kFeatureCount> seen;
-  for (const Term& term : model.terms) seen.set(term.feature);
-  float card_frauds = 0;
-  for (const EvidenceFeature count : kFraudCounts) {
-    const size_t index = index_of(Subject::kCard, count);
-    if (seen[index]) card_frauds = std::max(card_frauds, features[index]);
-  }
+constexpr size_t kCardFrauds = index_of(Subject::kCard, EvidenceFeature::kFrauds365d);
+
+// Training keeps only one of several equal features, so the card's frauds also stand for a fraud
+// count of the card, e-mail or billing address that is no higher.
+bool repeats_card_frauds(size_t feature, const Features& features) {
   for (const Subject subject : {Subject::kCard, Subject::kEmail, Subject::kAddress}) {
-    for (const EvidenceFeature count : kFraudCounts) {
-      if (features[index_of(subject, count)] <= card_frauds) seen.set(index_of(subject, count));
-    }
+    if (feature >= index_of(subject, EvidenceFeature::kFrauds24h) &&
+        feature <= index_of(subject, EvidenceFeature::kFrauds365d))
+      return features[feature] <= features[kCardFrauds];
   }
-  return seen;
+  return false;
 }
 
-// Scores only the rules that have a condition on a feature which `model` does not take into
-// account.
-Score score_beyond_model(const Features& features, RuleSet rules, const Model& model) {
-  const std::bitset<kFeatureCount> seen = features_seen_by(model, features);
-  std::erase_if(rules.rules, [&](const Rule& rule) {
-    return std::ranges::all_of(rule.when, [&](const Condition& one) { return seen[one.feature]; });
+// A term ends at the highest value in the training data, and has no further effect above it.
+bool model_covers(const Model& model, const Condition& condition, const Features& features) {
+  return std::ranges::any_of(model.terms, [&](const Term& term) {
+    return term.maximum >= condition.at_least &&
+           (term.feature == condition.feature ||
+            (term.feature == kCardFrauds && repeats_card_frauds(condition.feature, features)));
   });
-  return decide_by_rules(features, rules);
+}
+
+// Returns the matching rules that have a condition which `model` does not cover.
+RuleSet rules_beyond_model(const Features& features, const RuleSet& rules, const Model& model) {
+  RuleSet beyond{.review_from = rules.review_from, .reject_from = rules.reject_from};
+  const auto covered = [&](const Condition& one) { return model_covers(model, one, features); };
+  for (const Rule& rule : rules.rules) {
+    if (matches(rule, features) && !std::ranges::all_of(rule.when, covered))
+      beyond.rules.push_back(rule);
+  }
+  return beyond;
+}
+
+std::optional<ForcedVerdict> forced_by_rules(const Features& features, const RuleSet& rules,
+                                             const Model& model, Verdict by_model) {
+  Score by_rules = decide_by_rules(features, rules);
+  if (by_rules.verdict == Verdict::kReview)
+    by_rules = decide_by_rules(features, rules_beyond_model(features, rules, model));
+  if (by_rules.verdict <= by_model) return std::nullopt;
+  ForcedVerdict forced{.verdict = by_rules.verdict};
+  for (const Contribution& rule : by_rules.contributions) forced.codes.push_back(rule.reason);
+  return forced;
 }
 
 }  // namespace
 
 Score assess(const Features& features, const RuleSet& rules, const Model* model) {
-  if (std::optional<Score> listed = decide_by_lists(features)) return *std::move(listed);
-  Score by_rules = decide_by_rules(features, rules);
-  if (model == nullptr || by_rules.verdict == Verdict::kReject) return by_rules;
-  Score by_model = decide_by_model(features, *model);
-  if (by_model.verdict != Verdict::kApprove || by_rules.verdict == Verdict::kApprove)
-    return by_model;
-  Score beyond_model = score_beyond_model(features, rules, *model);
-  return beyond_model.verdict == Verdict::kApprove ? by_model : beyond_model;
+  Score result =
+      model != nullptr ? decide_by_model(features, *model) : decide_by_rules(features, rules);
+  std::optional<ForcedVerdict> forced = forced_by_lists(features);
+  if (!forced && model != nullptr)
+    forced = forced_by_rules(features, rules, *model, result.verdict);
+  if (forced) {
+    result.verdict = forced->verdict;
+    result.forced_by = std::move(forced->codes);
+  }
+  return result;
 }
 
 }  // namespace bookstore::fraud_detection

@@ -26,8 +26,7 @@ TEST(Assessment, BlockedSubjectIsRejectedEvenIfAllowed) {
   for (const std::string_view subject : kSubjectNames) {
     const Score result = assess_with({std::string(subject) + "_blocked", "card_allowed"});
     EXPECT_EQ(result.verdict, Verdict::kReject);
-    EXPECT_EQ(result.scorer, Scorer::kList);
-    EXPECT_EQ(reasons_of(result), std::vector{"blocked_" + std::string(subject)});
+    EXPECT_EQ(result.forced_by, std::vector{"blocked_" + std::string(subject)});
   }
 }
 
@@ -79,8 +78,7 @@ TEST(Assessment, RulesOnFeaturesWithoutModelTermStillHoldOrder) {
   const Model model = model_approving("disposable_email");
   const Score held = assess_with({"card_frauds_365d", "disposable_email"}, &model);
   EXPECT_EQ(held.verdict, Verdict::kReview);
-  EXPECT_EQ(held.scorer, Scorer::kRules);
-  EXPECT_EQ(reasons_of(held), std::vector<std::string>{"confirmed_fraud_card"});
+  EXPECT_EQ(held.forced_by, std::vector<std::string>{"confirmed_fraud_card"});
   EXPECT_EQ(assess_with({"address_frauds_365d", "disposable_email"}, &model).verdict,
             Verdict::kApprove);
 }
@@ -96,10 +94,42 @@ TEST(Assessment, ModelReplacesReviewsOfRulesButNotRejections) {
   const Model model = model_approving("email_frauds_365d");
   const Score approved = assess_with({"email_frauds_365d"}, &model);
   EXPECT_EQ(approved.verdict, Verdict::kApprove);
-  EXPECT_EQ(approved.scorer, Scorer::kModel);
+  EXPECT_TRUE(approved.forced_by.empty());
   const Score rejected = assess_with({"reported_card"}, &model);
   EXPECT_EQ(rejected.verdict, Verdict::kReject);
-  EXPECT_EQ(rejected.scorer, Scorer::kRules);
+  EXPECT_EQ(rejected.forced_by, std::vector<std::string>{"reported_card"});
+}
+
+TEST(Assessment, ForcedVerdictKeepsScoreAndContributions) {
+  const Model model = model_approving("express");
+  for (const char* cause : {"card_blocked", "card_allowed", "reported_card", "card_frauds_365d"}) {
+    const Score forced = assess_with({"express", cause}, &model);
+    EXPECT_EQ(forced.forced_by.size(), 1u) << cause;
+    EXPECT_EQ(forced.value, assess_with({"express"}, &model).value) << cause;
+    EXPECT_EQ(reasons_of(forced), std::vector<std::string>{"express"}) << cause;
+  }
+  EXPECT_EQ(assess_with({"disposable_email", "card_blocked"}).value,
+            assess_with({"disposable_email"}).value);
+}
+
+TEST(Assessment, RulesDoNotWeakenOrRepeatTheVerdictOfAModel) {
+  const Model model = model_rejecting("express");
+  for (const char* cause : {"reported_card", "card_frauds_365d"}) {
+    const Score result = assess_with({"express", cause}, &model);
+    EXPECT_EQ(result.verdict, Verdict::kReject) << cause;
+    EXPECT_TRUE(result.forced_by.empty()) << cause;
+  }
+}
+
+TEST(Assessment, RuleAboveTheRangeOfAModelTermStillHoldsOrder) {
+  Model model = model_approving("card_attempts_10min");
+  model.intercept = -20;
+  Features burst{};
+  burst[model.terms[0].feature] = 10;
+  model.terms[0].maximum = 2;
+  EXPECT_EQ(assess(burst, built_in_rules(), &model).verdict, Verdict::kReview);
+  model.terms[0].maximum = 10;
+  EXPECT_EQ(assess(burst, built_in_rules(), &model).verdict, Verdict::kApprove);
 }
 
 }  // namespace

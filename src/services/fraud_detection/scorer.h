@@ -32,7 +32,7 @@ struct RuleSet {
   ExchangeRates rates = {};  // Replace the built-in rates. Pass them to features_of().
 };
 
-enum class Verdict { kApprove, kReview, kReject };
+enum class Verdict { kApprove, kReview, kReject };  // In the order of strictness.
 
 // One cause of a score.
 struct Contribution {
@@ -43,13 +43,12 @@ struct Contribution {
 // Reviewers see this many contributions.
 inline constexpr size_t kContributionsShown = 3;
 
-enum class Scorer { kRules, kModel, kList };
-
 struct Score {
   double value = 0;  // In [0, 1]. Only a model's value is a probability.
   Verdict verdict = Verdict::kApprove;
-  Scorer scorer = Scorer::kRules;           // The source of the value and the contributions.
-  std::vector<Contribution> contributions;  // Largest first.
+  std::vector<Contribution> contributions;  // To `value`, largest first.
+  // The codes of the list entry or the rules that set the verdict regardless of `value`.
+  std::vector<std::string> forced_by;
 };
 
 // Returns true if all conditions of `rule` hold.

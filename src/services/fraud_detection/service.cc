@@ -42,11 +42,11 @@ std::string lower_case(std::string text) {
 // `model` is the one that was passed to assess(), or null.
 fraud::Scoring to_scoring(const Score& score, const RuleSet& rules, const Model* model) {
   fraud::Scoring scoring;
-  scoring.set_by_model(score.scorer == Scorer::kModel);
-  scoring.set_by_list(score.scorer == Scorer::kList);
-  scoring.set_version(model != nullptr && scoring.by_model() ? model->version : rules.version);
+  scoring.set_by_model(model != nullptr);
+  scoring.set_version(model != nullptr ? model->version : rules.version);
   scoring.set_score(score.value);
   scoring.set_verdict(to_proto(score.verdict));
+  for (const std::string& code : score.forced_by) scoring.add_forced_by(code);
   for (size_t i = 0; i < std::min(kContributionsShown, score.contributions.size()); ++i) {
     fraud::Contribution& contribution = *scoring.add_contributions();
     contribution.set_code(score.contributions[i].reason);
@@ -181,17 +181,22 @@ Service::OrderScore Service::score_order(const InitRequest& request, const Attem
   const Score score = assess(assessment.features, *rules, stored->active.get());
   scored_[static_cast<size_t>(score.verdict)]->increment();
   assessment.active = to_scoring(score, *rules, stored->active.get());
-  // A shadow model takes precedence over shadow rules.
+  // A shadow model takes precedence over shadow rules. Those run with the active model, as they
+  // would after replacing the rules.
   if (const auto shadow_rules = stored->shadow ? rules : rules_.shadow()) {
-    const Score shadow = assess(assessment.features, *shadow_rules, stored->shadow.get());
+    const Model* const model = (stored->shadow ? stored->shadow : stored->active).get();
+    const Score shadow = assess(assessment.features, *shadow_rules, model);
     shadow_scored_[static_cast<size_t>(shadow.verdict)]->increment();
     if (shadow.verdict != score.verdict) shadow_differs_.increment();
-    assessment.shadow = to_scoring(shadow, *shadow_rules, stored->shadow.get());
+    assessment.shadow = to_scoring(shadow, *shadow_rules, model);
   }
   OrderScore reply;
   reply.set_verdict(to_proto(score.verdict));
   reply.set_score(score.value);
-  for (const Contribution& one : score.contributions) reply.add_reasons(one.reason);
+  *reply.mutable_reasons() = assessment.active.forced_by();
+  if (score.forced_by.empty()) {
+    for (const Contribution& one : score.contributions) reply.add_reasons(one.reason);
+  }
   reply.set_rules_version(assessment.active.version());
   if (writer_ != nullptr) writer_->add(std::move(assessment));
   if (history_ != nullptr && !history_->degraded_reason().empty()) {

@@ -40,13 +40,13 @@ def fraud_of(shop, order_id):
 
 
 def place(shop, body=None, client=None, **order):
-    """Places an order and returns its id, its verdict and the codes of its contributions."""
+    """Places an order and returns its id, its verdict and the codes that forced it or else contributed."""
     response = checkout(shop, body or checkout_body(**order), client=client)
     order_id = response.json.get("id") or response.json["order_id"]
     if response.json["status"] == "accepted":
         finished_order(shop, response)
     scoring = fraud_of(shop, order_id)["assessment"]["active"]
-    return order_id, scoring["verdict"], [contribution["code"] for contribution in scoring["contributions"]]
+    return order_id, scoring["verdict"], scoring["forced_by"] or [part["code"] for part in scoring["contributions"]]
 
 
 def import_model(shop, tmp_path, version):

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
+#include <fstream>
 #include <thread>
 
 #include "checkers/order_registry.h"
@@ -25,7 +27,8 @@ using testing::HasSubstr;
 
 // One instance of the service, without the polling thread, and a client of it.
 struct AdminInstance {
-  explicit AdminInstance(postgres::Pool& database) : pool(database) {
+  explicit AdminInstance(postgres::Pool& database, const std::string& shadow_rules = "")
+      : pool(database), rules({{}, shadow_rules}) {
     service.use_store(stored, writer);
     service.register_on(server);
     admin.register_on(server);
@@ -40,7 +43,7 @@ struct AdminInstance {
   telemetry::Registry metrics;
   checkers::OrderRegistry registry{{.host = "fraud"}, clock};
   const crypto::Secret key{std::string_view("platform key of thirty-two bytes")};
-  ActiveRules rules{{}};
+  ActiveRules rules;
   IpCountries ip_countries;
   Service service{{.counters = {100, 100}}, {clock, metrics, key, rules, ip_countries}};
   StoredState stored{pool, metrics};
@@ -292,8 +295,8 @@ TEST_F(FraudAdminTest, DamagedEntryIsMarkedMatchesNothingAndCanBeRemoved) {
   sql("ALTER TABLE fraud.list_entry ALTER note DROP NOT NULL;"
       " UPDATE fraud.list_entry SET note = NULL WHERE id = (SELECT max(id) FROM fraud.list_entry)");
   instance_.emplace(pool());
-  EXPECT_TRUE(assessment(scored_order("intact")).assessment().active().by_list());
-  EXPECT_FALSE(assessment(scored_order("damaged")).assessment().active().by_list());
+  EXPECT_EQ(assessment(scored_order("intact")).assessment().active().forced_by_size(), 1);
+  EXPECT_EQ(assessment(scored_order("damaged")).assessment().active().forced_by_size(), 0);
 
   fraud::ListEntriesRequest request;
   request.set_limit(1);
@@ -359,7 +362,7 @@ TEST_F(FraudAdminTest, BlockRejectsUntilItIsRemovedAndCanOnlyBeExtended) {
   ASSERT_TRUE(call(fraud::kPutListEntry, request).ok());
   const std::string blocked = new_order();
   EXPECT_THAT(score(blocked).reasons(), ElementsAre("blocked_card"));
-  EXPECT_TRUE(assessment(blocked).assessment().active().by_list());
+  EXPECT_THAT(assessment(blocked).assessment().active().forced_by(), ElementsAre("blocked_card"));
   request.set_expires_at_ms(request.expires_at_ms() + kDayMs);
   fraud::RemoveListEntryRequest removal;
   removal.set_id(call(fraud::kPutListEntry, request).value().entry().id());
@@ -433,6 +436,22 @@ TEST_F(FraudAdminTest, ModelAffectsVerdictsOnlyBetweenPromotionAndDemotion) {
   EXPECT_EQ(score(new_order()).rules_version(), "model-1");
   EXPECT_EQ(call(fraud::kDemoteModel, {}).value().previous_version(), "model-1");
   EXPECT_EQ(score(new_order()).verdict(), fraud::VERDICT_APPROVE);
+}
+
+TEST_F(FraudAdminTest, ShadowRulesForceAVerdictBesideTheScoreOfTheActiveModel) {
+  const std::string file = testing::TempDir() + new_order() + ".json";
+  std::ofstream(file) << R"({"version":"strict","review_from":0.1,"reject_from":0.2,
+      "rules":[{"code":"anything","when":{"amount":1},"weight":0.9}]})";
+  add_model("model-1");
+  ASSERT_TRUE(store::promote_model(pool(), "model-1", deadline()).ok());
+  instance_.emplace(pool(), file);
+  ASSERT_TRUE(instance_->rules.reload().ok());
+  std::filesystem::remove(file);
+  const fraud::Assessment stored = assessment(scored_order()).assessment();
+  EXPECT_TRUE(stored.shadow().by_model());
+  EXPECT_EQ(stored.shadow().score(), stored.active().score());
+  EXPECT_EQ(stored.shadow().verdict(), fraud::VERDICT_REJECT);
+  EXPECT_THAT(stored.shadow().forced_by(), ElementsAre("anything"));
 }
 
 TEST_F(FraudAdminTest, InvalidStoredModelLeavesRunningModelInUse) {

@@ -50,6 +50,7 @@ Evaluation evaluate(const Orders& orders, const Policy& policy, const TrainingOp
     evaluation.verdicts.push_back(result.verdict);
     if (result.verdict == Verdict::kReview) evaluation.decisions.reviewed.add(*order);
     if (result.verdict == Verdict::kReject) evaluation.decisions.rejected.add(*order);
+    if (!result.forced_by.empty()) ++evaluation.decisions.forced;
     evaluation.decisions.cost_euros += verdict_cost_euros(*order, result.verdict, costs);
   }
   evaluation.quality = ranking_quality(predictions);

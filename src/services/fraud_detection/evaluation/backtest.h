@@ -40,6 +40,7 @@ int64_t count_days(const Orders& orders);
 // The effects of a policy's verdicts.
 struct Decisions {
   OrderCounts reviewed, rejected;
+  size_t forced = 0;  // Orders with Score::forced_by.
   // The costs (TrainingOptions) of all reviews, of the approved frauds and of the rejected good
   // orders. A review is assumed to be correct.
   double cost_euros = 0;

@@ -59,6 +59,15 @@ TEST(Backtest, CountsVerdictsCostsAndRuleHitsByOutcome) {
   EXPECT_EQ(hits[1].orders, 2u);
 }
 
+TEST(Backtest, ForcedVerdictCountsAsHeldButDoesNotChangeTheRanking) {
+  std::vector<Example> examples = orders_with_frauds(10, 10);
+  examples[0].features[index_of(Subject::kCard, EvidenceFeature::kBlocked)] = 1;
+  const Evaluation result = evaluate(orders_in(examples, {}), {amount_rules(), amount_model()});
+  EXPECT_DOUBLE_EQ(result.quality->average_precision, 1);
+  EXPECT_EQ(result.decisions.good_held(), 1u);
+  EXPECT_EQ(result.decisions.forced, 1u);
+}
+
 TEST(TrainingExamples, OmitUnknownOutcomesAndLaterKnowledge) {
   std::vector<Example> examples = {past_order(0, 1, true), past_order(1, 2, true),
                                    past_order(2, 3, false), past_order(3, 4, true),

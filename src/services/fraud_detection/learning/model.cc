@@ -21,7 +21,7 @@ Score score(const Features& features, const Model& model) {
     by_feature[term.feature] += part;
     log_odds += part;
   }
-  Score result{.value = 1 / (1 + std::exp(-log_odds)), .scorer = Scorer::kModel};
+  Score result{.value = 1 / (1 + std::exp(-log_odds))};
   result.verdict = verdict_of(result.value, model.review_from, model.reject_from);
   while (result.contributions.size() < kContributionsShown) {
     const auto largest = std::max_element(by_feature.begin(), by_feature.end());

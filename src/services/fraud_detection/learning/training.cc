@@ -73,24 +73,40 @@ std::vector<Term> terms_of_feature(size_t feature, const std::vector<float>& val
   return terms;
 }
 
+// Returns the features that a model may use, starting with those that strangers cannot influence.
+// Within a source, the yearly fraud counts come first. They equal the shorter ones while all labels
+// are recent, but only they still count those labels later, as the rules do.
+std::vector<size_t> features_by_preference() {
+  std::vector<size_t> features;
+  for (size_t subject = 0; subject < kSubjectCount; ++subject)
+    features.push_back(index_of(static_cast<Subject>(subject), EvidenceFeature::kFrauds365d));
+  for (size_t feature = 0; feature < kFeatureCount; ++feature) {
+    if (std::ranges::count(features, feature) == 0) features.push_back(feature);
+  }
+  std::vector<size_t> preferred;
+  for (const FeatureSource source : {FeatureSource::kOrderOrCard, FeatureSource::kUnverifiedLabels,
+                                     FeatureSource::kUnverifiedCounts}) {
+    for (const size_t feature : features) {
+      if (source_of(feature) == source) preferred.push_back(feature);
+    }
+  }
+  return preferred;
+}
+
 // Of several features with equal values, only one is used, so that one cause appears as one
-// contribution. A feature that strangers cannot influence is preferred.
+// contribution.
 std::vector<Term> choose_terms(const std::vector<Sample>& samples) {
   std::vector<Term> terms;
   std::set<std::vector<float>> seen;
-  for (const FeatureSource source : {FeatureSource::kOrderOrCard, FeatureSource::kUnverifiedLabels,
-                                     FeatureSource::kUnverifiedCounts}) {
-    for (size_t feature = 0; feature < kFeatureCount; ++feature) {
-      if (source_of(feature) != source) continue;
-      const Term clamped{.feature = feature, .maximum = kTermValueMax};
-      std::vector<float> values;
-      for (const Sample& sample : samples) {
-        values.push_back(static_cast<float>(clamped.value(sample.example->features)));
-      }
-      const auto [distinct, is_new] = seen.insert(std::move(values));
-      if (!is_new) continue;
-      for (const Term& term : terms_of_feature(feature, *distinct, samples)) terms.push_back(term);
+  for (const size_t feature : features_by_preference()) {
+    const Term clamped{.feature = feature, .maximum = kTermValueMax};
+    std::vector<float> values;
+    for (const Sample& sample : samples) {
+      values.push_back(static_cast<float>(clamped.value(sample.example->features)));
     }
+    const auto [distinct, is_new] = seen.insert(std::move(values));
+    if (!is_new) continue;
+    for (const Term& term : terms_of_feature(feature, *distinct, samples)) terms.push_back(term);
   }
   return terms;
 }

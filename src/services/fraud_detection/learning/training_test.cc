@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <limits>
+#include <set>
 #include <vector>
 
 #include "base/random.h"
@@ -54,6 +55,18 @@ TEST(Training, ModelPredictsTrueFraudRatesAndCanBeStored) {
   EXPECT_EQ(score_express(*model, true).contributions.at(0).reason, "express");
   EXPECT_EQ(model->trained_on.orders, 8'000);
   EXPECT_EQ(model->trained_on.last_ms, 7'999 * kDayMs / 100);
+}
+
+TEST(Training, KeepsTheYearlyCountOfTheCardAmongEqualFraudCounts) {
+  std::vector<Example> examples = orders_with_express_fraud(2'000);
+  for (size_t index = 0; index < examples.size(); index += 7) {
+    for (const char* name : {"card_frauds_30d", "card_frauds_365d", "email_frauds_365d"})
+      examples[index].features[feature_index(name).value()] = 1;
+  }
+  const Model model = train(examples, {}).value();
+  std::set<std::string> used;
+  for (const Term& term : model.terms) used.insert(feature_name(term.feature));
+  EXPECT_EQ(used, (std::set<std::string>{"card_frauds_365d", "express", "items"}));
 }
 
 TEST(Training, ThresholdsFollowCostsAndCapacity) {

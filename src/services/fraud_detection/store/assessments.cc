@@ -98,9 +98,10 @@ std::string scoring_text(const Scoring& scoring) {
     contributions.push_back(json::Object{{"code", one.code()}, {"weight", one.weight()}});
   return json::write(json::Object{
       {"version", scoring.version()},
-      {"scorer", scoring.by_model() ? "model" : (scoring.by_list() ? "list" : "rules")},
+      {"scorer", scoring.by_model() ? "model" : "rules"},
       {"score", scoring.score()},
       {"verdict", name_of(scoring.verdict(), kVerdicts)},
+      {"forced_by", json::Array(scoring.forced_by().begin(), scoring.forced_by().end())},
       {"contributions", std::move(contributions)}});
 }
 
@@ -125,10 +126,14 @@ Scoring parse_scoring(std::string_view text) {
   if (!document.ok()) return scoring;
   scoring.set_version(text_member(*document, "version"));
   scoring.set_by_model(text_member(*document, "scorer") == "model");
-  scoring.set_by_list(text_member(*document, "scorer") == "list");
   scoring.set_score(number_member(*document, "score"));
   scoring.set_verdict(
       value_of<contracts::fraud::Verdict>(text_member(*document, "verdict"), kVerdicts));
+  if (const json::Array* codes = member_of(*document, "forced_by").if_array()) {
+    for (const json::Value& code : *codes) {
+      if (code.is_string()) scoring.add_forced_by(std::string(code.get_string()));
+    }
+  }
   if (const json::Array* contributions = member_of(*document, "contributions").if_array()) {
     for (const json::Value& one : *contributions) {
       auto& contribution = *scoring.add_contributions();

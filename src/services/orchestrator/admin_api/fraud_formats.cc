@@ -46,10 +46,11 @@ json::Object scoring_json(const contracts::fraud::Scoring& scoring) {
     contributions.push_back(
         json::Object{{"code", contribution.code()}, {"weight", contribution.weight()}});
   }
-  return {{"scorer", scoring.by_list() ? "list" : (scoring.by_model() ? "model" : "rules")},
+  return {{"scorer", scoring.by_model() ? "model" : "rules"},
           {"version", scoring.version()},
           {"score", scoring.score()},
           {"verdict", enum_name(kVerdictNames, scoring.verdict())},
+          {"forced_by", json::Array(scoring.forced_by().begin(), scoring.forced_by().end())},
           {"contributions", std::move(contributions)}};
 }
 

@@ -147,12 +147,14 @@ std::string waiting_message(const json::Value& order, const std::string& state) 
          "; retrying automatically.";
 }
 
-// Formats a scoring as "model m1: 0.62, review; amount 1.20, night 0.31".
+// Formats a scoring as "model m1: 0.02, review (forced by card_velocity); amount 1.20, night 0.31".
 std::string scoring_of(const json::Value* scoring) {
   if (scoring == nullptr) return "";
   std::string text = text_of(at(*scoring, "/scorer")) + " " + text_of(at(*scoring, "/version")) +
                      ": " + number_of(at(*scoring, "/score")) + ", " +
                      text_of(at(*scoring, "/verdict"));
+  if (const std::string codes = text_of(at(*scoring, "/forced_by")); !codes.empty())
+    text += " (forced by " + codes + ")";
   const json::Value* contributions = at(*scoring, "/contributions");
   if (contributions == nullptr || !contributions->is_array()) return text;
   const char* separator = "; ";
@@ -319,6 +321,12 @@ std::vector<std::string> order_summary(const json::Value& order) {
                        money_of(at(order, "/totals/items")) + ", discount " +
                        money_of(at(order, "/totals/discount")) + ", delivery " +
                        money_of(at(order, "/totals/delivery")) + ", tax " + taxes_of(order) + ".");
+  }
+  const std::string verdict = text_of(at(order, "/operator/fraud/verdict"));
+  const std::string reasons = text_of(at(order, "/operator/fraud/reasons"));
+  if (verdict != "approve" && !reasons.empty()) {
+    messages.push_back("The fraud verdict is " + verdict + " because of " + reasons +
+                       "; the score is " + number_of(at(order, "/operator/fraud/score")) + ".");
   }
   if (const std::string waiting = waiting_message(order, state); !waiting.empty())
     messages.push_back(waiting);

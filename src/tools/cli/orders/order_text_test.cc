@@ -58,6 +58,16 @@ TEST(OrderText, ApprovedOrderHasSignalsInsteadOfReasons) {
   EXPECT_THAT(text, Not(HasSubstr("reasons")));
 }
 
+TEST(OrderText, ForcingRuleIsShownBesideTheScore) {
+  const json::Value order =
+      parse(R"({"operator":{"fraud":{"verdict":"review","score":0.02,"reasons":["card_velocity"],)"
+            R"("assessment":{"active":{"scorer":"model","version":"m1","score":0.02,)"
+            R"("verdict":"review","forced_by":["card_velocity"]}}}}})");
+  EXPECT_THAT(table(order_rows(order)), HasSubstr("m1: 0.02, review (forced by card_velocity)"));
+  EXPECT_THAT(order_summary(order),
+              Contains("The fraud verdict is review because of card_velocity; the score is 0.02."));
+}
+
 TEST(OrderText, ShowsBillingAndShippingAddresses) {
   const std::string text = table(order_rows(parse(
       R"({"id":"ord_1","operator":{"billing_address":{"line1":"Quay 7","line2":"","city":"Tartu",)"

@@ -35,7 +35,7 @@ def documented_commands(heading, **placeholders):
 
 @needs_data
 def test_trained_model_on_the_handbook_protocol_reaches_the_targets(tmp_path):
-    (command,) = documented_commands("Results on outside data", DATA=DATA)
+    _, command = documented_commands("Results on outside data", DATA=DATA)
     report = json.loads(run(*(word.replace("docs/images", str(tmp_path)) for word in command), "--json"))
     assert (report["orders"], report["frauds"]) == (58264, 385)
     assert report["candidate"]["average_precision"] >= 0.60
@@ -46,6 +46,25 @@ def test_trained_model_on_the_handbook_protocol_reaches_the_targets(tmp_path):
     assert [plain["auc"], plain["average_precision"], plain["card_precision_at_100"]] == pytest.approx(
         [0.871, 0.606, 0.291], abs=0.005)
     assert sorted(file.name for file in tmp_path.iterdir()) == ["fraud-thresholds.svg", "fraud.svg"]
+
+
+@needs_data
+def test_trained_model_beats_plain_regression_over_all_weeks():
+    command, _ = documented_commands("Results on outside data", DATA=DATA)
+    report = json.loads(run(*command, "--json"))
+    assert [week["baseline"] for week in report["periods"]] == ["plain logistic regression"] * 19
+    assert report["range"]["minimum"]["gain"] >= -0.01
+    assert report["range"]["mean"]["gain"] >= 0.04
+    assert report["range"]["mean"]["frauds_caught"] >= 275
+    assert report["range"]["mean"]["good_held"] <= 1500
+
+
+@needs_data
+@pytest.mark.parametrize("first_day, held_without_rules", [("2018-07-21", 1279), ("2018-07-29", 846)])
+def test_rules_hold_few_good_orders_when_the_first_labels_pass_30_days(first_day, held_without_rules):
+    command, _ = documented_commands("Results on outside data", DATA=DATA)
+    report = json.loads(run(*command[:command.index("--every")], "--from", first_day, "--json"))
+    assert report["candidate"]["good_held"] <= 1.25 * held_without_rules
 
 
 @needs_data

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstdio>
+#include <span>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -16,11 +17,14 @@
 namespace bookstore::cli {
 namespace {
 
+using fraud_detection::kDayMs;
+
 struct BacktestOptions {
   PastOrderOptions input;
   std::filesystem::path candidate_file;
   std::string candidate_version;
   int64_t train_days = 0;  // 0: no model is trained
+  int64_t every_days = 0;  // 0: one test period
   bool skip_known_cards = false;
   size_t changes = 10;
   std::filesystem::path plot, baselines_plot;
@@ -35,26 +39,81 @@ class Backtest {
   absl::Status run() {
     if (past_.pool != nullptr) BOOKSTORE_RETURN_IF_ERROR(read_stored_models());
     if (!options_.candidate_file.empty()) BOOKSTORE_RETURN_IF_ERROR(read_candidate_file());
-    select_periods();
-    BOOKSTORE_ASSIGN_OR_RETURN(examples_,
-                               past_.read({training_.from_ms, test_.until_ms}, label_delay_ms()));
-    BOOKSTORE_RETURN_IF_ERROR(select_orders());
-    if (options_.train_days > 0) BOOKSTORE_RETURN_IF_ERROR(train_candidate());
-    BOOKSTORE_RETURN_IF_ERROR(evaluate_scorers());
-    add_notes();
-    BOOKSTORE_RETURN_IF_ERROR(write_plot(options_.plot, threshold_chart));
-    BOOKSTORE_RETURN_IF_ERROR(write_plot(options_.baselines_plot, baseline_chart));
-    const std::string output =
-        shop_.as_json ? json::write(backtest_json(report_)) + "\n" : backtest_text(report_);
-    std::fputs(output.c_str(), stdout);
-    return absl::OkStatus();
+    return options_.every_days > 0 ? run_rolling() : run_once();
   }
 
  private:
   using Example = fraud_detection::Example;
+  using Period = fraud_detection::Period;
   using Policy = fraud_detection::Policy;
 
   base::DurationMs label_delay_ms() const { return options_.input.label_delay_ms(); }
+
+  // The time from the start of a training period to the start of its test period.
+  base::DurationMs lead_ms() const {
+    return options_.train_days == 0 ? 0 : options_.train_days * kDayMs + label_delay_ms();
+  }
+
+  absl::Status read_examples(Period tested) {
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        all_examples_,
+        past_.read({training_period(tested).from_ms, tested.until_ms}, label_delay_ms()));
+    return all_examples_.empty() ? absl::NotFoundError(no_orders_message()) : absl::OkStatus();
+  }
+
+  absl::Status run_once() {
+    const Period period = options_.input.period(past_.end_ms);
+    BOOKSTORE_RETURN_IF_ERROR(read_examples(period));
+    BOOKSTORE_RETURN_IF_ERROR(test_period(period));
+    BOOKSTORE_RETURN_IF_ERROR(write_plot(options_.plot, threshold_chart));
+    BOOKSTORE_RETURN_IF_ERROR(write_plot(options_.baselines_plot, baseline_chart));
+    print(backtest_json(report_), backtest_text(report_));
+    return absl::OkStatus();
+  }
+
+  absl::Status run_rolling() {
+    const std::optional<base::WallMs> given_ms = options_.input.from_ms;
+    BOOKSTORE_RETURN_IF_ERROR(read_examples({given_ms.value_or(0), past_.end_ms}));
+    const base::WallMs first_day_ms = all_examples_.front().at_ms / kDayMs * kDayMs;
+    const base::DurationMs length_ms = options_.input.days * kDayMs;
+    json::Array periods;
+    std::vector<std::string> skipped;
+    absl::Status status = absl::NotFoundError("the orders do not cover a whole test period");
+    for (base::WallMs from_ms = given_ms.value_or(first_day_ms + lead_ms());
+         from_ms + length_ms <= past_.end_ms; from_ms += options_.every_days * kDayMs) {
+      status = test_period({from_ms, from_ms + length_ms});
+      if (status.ok()) {
+        periods.push_back(backtest_json(report_));
+      } else {
+        skipped.push_back(
+            absl::StrCat("Skipped ", format_utc_date(from_ms), ": ", status.message(), "."));
+      }
+    }
+    if (periods.empty()) return status;
+    const json::Value result = rolling_json(periods, skipped);
+    print(result, rolling_text(result));
+    return absl::OkStatus();
+  }
+
+  void print(const json::Value& result, const std::string& text) const {
+    std::fputs((shop_.as_json ? json::write(result) + "\n" : text).c_str(), stdout);
+  }
+
+  // Replaces `report_`.
+  absl::Status test_period(Period period) {
+    test_ = period;
+    training_ = training_period(period);
+    const auto first_from = [&](base::WallMs from_ms) {
+      return std::ranges::lower_bound(all_examples_, from_ms, {}, &Example::at_ms);
+    };
+    examples_ = {first_from(training_.from_ms), first_from(test_.until_ms)};
+    report_ = {.notes = past_.notes};
+    BOOKSTORE_RETURN_IF_ERROR(select_orders());
+    if (options_.train_days > 0) BOOKSTORE_RETURN_IF_ERROR(train_candidate());
+    BOOKSTORE_RETURN_IF_ERROR(evaluate_scorers());
+    add_notes();
+    return absl::OkStatus();
+  }
 
   absl::Status read_stored_models() {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto models,
@@ -101,13 +160,10 @@ class Backtest {
     return absl::OkStatus();
   }
 
-  void select_periods() {
-    test_ = options_.input.period(past_.end_ms);
-    training_ = {test_.from_ms, test_.from_ms};
-    if (options_.train_days == 0) return;
-    training_.until_ms = std::max<base::WallMs>(test_.from_ms - label_delay_ms(), 0);
-    training_.from_ms = std::max<base::WallMs>(
-        training_.until_ms - options_.train_days * fraud_detection::kDayMs, 0);
+  Period training_period(Period tested) const {
+    const base::WallMs from_ms = tested.from_ms - lead_ms();
+    return {std::max<base::WallMs>(from_ms, 0),
+            std::max<base::WallMs>(from_ms + options_.train_days * kDayMs, 0)};
   }
 
   // Returns the latest of the models' training periods that includes tested orders.
@@ -135,13 +191,13 @@ class Backtest {
     const base::WallMs last_ms = model->trained_on.last_ms;
     if (options_.input.from_ms || options_.input.days > 0 ||
         report_.orders.back()->at_ms <= last_ms) {
-      past_.notes.push_back(model->version +
-                            " was trained on some of these orders, so its figures are too good.");
+      report_.notes.push_back(model->version +
+                              " was trained on some of these orders, so its figures are too good.");
       return absl::OkStatus();
     }
     std::erase_if(report_.orders, [&](const Example* order) { return order->at_ms <= last_ms; });
-    past_.notes.push_back("Only orders after the training period of " + model->version +
-                          " were tested; --from selects others.");
+    report_.notes.push_back("Only orders after the training period of " + model->version +
+                            " were tested; --from selects others.");
     return absl::OkStatus();
   }
 
@@ -165,9 +221,9 @@ class Backtest {
               absl::StrCat("cannot train on ", period, " with the labels known before ",
                            format_utc_date(test_.from_ms), ": ", model.status().message())};
     }
-    past_.notes.push_back(absl::StrCat("The model was trained on ", model->trained_on.orders,
-                                       " orders with ", model->trained_on.frauds, " frauds, ",
-                                       period, ". It was not stored."));
+    report_.notes.push_back(absl::StrCat("The model was trained on ", model->trained_on.orders,
+                                         " orders with ", model->trained_on.frauds, " frauds, ",
+                                         period, ". It was not stored."));
     set_candidate(*std::move(model));
     return absl::OkStatus();
   }
@@ -186,7 +242,7 @@ class Backtest {
                                  fraud_detection::score_by_plain_regression(
                                      past_.events, training_, label_delay_ms(), test_.until_ms));
       // Both sequences have one element per event from the start of the training period.
-      add_baseline("plain logistic regression", [&](const Example& order) {
+      add_baseline(kPlainRegression, [&](const Example& order) {
         return scores[static_cast<size_t>(&order - examples_.data())];
       });
     }
@@ -208,7 +264,7 @@ class Backtest {
   }
 
   void add_notes() {
-    std::vector<std::string>& notes = report_.notes = past_.notes;
+    std::vector<std::string>& notes = report_.notes;
     if (!past_.rules_mismatch.empty()) notes.push_back("Warning: " + past_.rules_mismatch + ".");
     const fraud_detection::OrderCounts counts = fraud_detection::count_orders(report_.orders);
     if (!report_.current.evaluation.quality)
@@ -241,9 +297,10 @@ class Backtest {
   Policy current_;
   std::optional<Policy> candidate_;
   std::string candidate_name_;
-  fraud_detection::Period training_, test_;  // `training_` is empty unless a model is trained
-  std::vector<Example> examples_;
-  BacktestReport report_;  // points into `examples_`
+  Period training_, test_;  // `training_` is empty unless a model is trained
+  std::vector<Example> all_examples_;
+  std::span<const Example> examples_;  // from the start of `training_` to the end of `test_`
+  BacktestReport report_;              // points into `examples_`
 };
 
 constexpr char kBacktestHelp[] =
@@ -253,7 +310,8 @@ constexpr char kBacktestHelp[] =
     "Examples:\n"
     "  ./bookstore fraud backtest new_rules.json --days 90 --plot thresholds.svg\n"
     "  ./bookstore fraud backtest --events orders.csv --days 7 --train-days 7 "
-    "--skip-known-cards\n\n";
+    "--skip-known-cards\n"
+    "  ./bookstore fraud backtest --days 30 --train-days 180 --every 30\n\n";
 
 absl::Status fraud_backtest(Shop& shop, const BacktestOptions& options) {
   if (options.train_days > 0 && !options.input.from_ms && options.input.days == 0)
@@ -293,6 +351,13 @@ void add_fraud_backtest(CommandLine& line, CLI::App* fraud) {
       ->type_name("FILE.svg");
   command.add_option("--plot-baselines", options.baselines_plot, "draw the ranking of each scorer")
       ->type_name("FILE.svg");
+  command
+      .add_option("--every", options.every_days,
+                  "start a test period every N days, and report the range")
+      ->check(CLI::Range(1, 36'500).description(""))
+      ->type_name("N")
+      ->needs("--days")
+      ->excludes("--plot", "--plot-baselines");
   command.footer(std::string(kBacktestHelp) + fraud_detection::kEventFileHelp);
 }
 

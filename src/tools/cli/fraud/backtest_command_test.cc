@@ -74,6 +74,27 @@ TEST_F(FraudCommandTest, BacktestTrainsOnlyOnOrdersBeforeTheLabelDelay) {
   EXPECT_EQ(at("/candidate/frauds_caught"), "20");
 }
 
+TEST_F(FraudCommandTest, RollingBacktestCoversEveryWholePeriodLikeSingleRuns) {
+  ASSERT_EQ(fraud({"backtest", "--days", "5", "--train-days", "10"}), 0) << error_;
+  const json::Object last = output_.at("candidate").as_object();
+  ASSERT_EQ(fraud({"backtest", "--days", "5", "--train-days", "10", "--every", "4"}), 0) << error_;
+  ASSERT_EQ(output_.at("periods").as_array().size(), 3u);
+  EXPECT_EQ(at("/periods/0/first_day"), R"("1970-01-18")");
+  EXPECT_EQ(at("/periods/2/first_day"), R"("1970-01-26")");
+  EXPECT_EQ(at("/periods/2/baseline"), R"("plain logistic regression")");
+  for (const auto& [key, value] : last) EXPECT_EQ(output_.at("periods").at(2).at(key), value);
+  EXPECT_EQ(output_.at_pointer("/range/mean/frauds_caught").to_number<double>(), 20);
+}
+
+TEST_F(FraudCommandTest, RollingBacktestNamesThePeriodsThatItSkips) {
+  ASSERT_EQ(fraud({"backtest", "--from", "1970-01-10", "--days", "5", "--train-days", "10",
+                   "--every", "10"}),
+            0)
+      << error_;
+  EXPECT_EQ(output_.at("periods").as_array().size(), 1u);
+  EXPECT_THAT(at("/notes"), ::testing::HasSubstr("Skipped 1970-01-10: cannot train"));
+}
+
 TEST_F(FraudCommandTest, BacktestOfAModelFileOmitsItsTrainingPeriod) {
   const std::string model = folder_ / "model.json";
   ASSERT_EQ(fraud({"train", "--from", "1970-01-01", "--days", "20", "-o", model}), 0) << error_;
@@ -95,6 +116,8 @@ TEST_F(FraudCommandTest, BacktestRejectsUnusableOptionsWithAMessage) {
       {{"backtest", "--from", "1970-02-30"}, "expected a date"},
       {{"backtest", "--train-days", "7"}, "--from or --days"},
       {{"backtest", "--days", "30", "--train-days", "7"}, "cannot train"},
+      {{"backtest", "--every", "7"}, "--days"},
+      {{"backtest", "--every", "7", "--days", "31"}, "a whole test period"},
       {{"backtest", "--review-cost", "nan"}, "--review-cost"}};
   for (const auto& [arguments, message] : cases) {
     EXPECT_NE(fraud(arguments), 0) << message;

@@ -1,7 +1,9 @@
 #include "cli/fraud/backtest_report.h"
 
+#include <algorithm>
 #include <cmath>
 #include <map>
+#include <numeric>
 #include <set>
 
 #include "absl/strings/str_cat.h"
@@ -59,6 +61,7 @@ json::Value tested_json(const BacktestReport::Tested& tested, const BacktestRepo
   row["frauds_caught"] = decisions.frauds_caught();
   row["good_held"] = decisions.good_held();
   row["good_rejected"] = decisions.rejected.good;
+  row["forced"] = decisions.forced;
   row["reviews_per_day"] = per_day(decisions.reviewed.orders, report);
   row["cost_euros"] = decisions.cost_euros;
   return row;
@@ -171,6 +174,7 @@ std::string scorer_tables(const BacktestReport& report, const json::Value& resul
                               {"frauds caught", "frauds_caught"},
                               {"good held", "good_held"},
                               {"good rejected", "good_rejected"},
+                              {"forced", "forced"},
                               {"reviews a day", "reviews_per_day", 1},
                               {"cost (EUR)", "cost_euros"}});
 }
@@ -224,6 +228,52 @@ std::string backtest_summary(const BacktestReport& report) {
                          format_utc_date(report.orders.back()->at_ms));
 }
 
+constexpr ReportColumn kRollingMeasures[] = {{"orders", "orders"},
+                                             {"frauds", "frauds"},
+                                             {"average precision", "average_precision", 3},
+                                             {"baseline", "baseline_average_precision", 3},
+                                             {"gain", "gain", 3},
+                                             {"frauds caught", "frauds_caught"},
+                                             {"good held", "good_held"},
+                                             {"forced", "forced"}};
+
+// The baseline is the plain regression if one was fitted, and otherwise the current scorer.
+json::Object rolling_period(const json::Value& report) {
+  const json::Value* baseline = &report.at("current");
+  const json::Value& candidate = report.at("candidate");
+  json::Object row = (candidate.is_null() ? *baseline : candidate).as_object();
+  for (const char* key : {"first_day", "orders", "frauds"}) row[key] = report.at(key);
+  for (const json::Value& other : report.at("baselines").as_array()) {
+    if (other.at("name") == kPlainRegression) baseline = &other;
+  }
+  const json::Value& precision = baseline->at("average_precision");
+  row["baseline"] = baseline->at("name");
+  row["baseline_average_precision"] = precision;
+  row["gain"] = nullptr;
+  if (!precision.is_null())
+    row["gain"] = row.at("average_precision").as_double() - precision.as_double();
+  return row;
+}
+
+// Periods in which a measure is undefined do not count for it.
+json::Object rolling_range(const json::Array& periods) {
+  json::Object minimum, mean, maximum;
+  for (const ReportColumn& measure : kRollingMeasures) {
+    std::vector<double> values;
+    for (const json::Value& period : periods) {
+      const json::Value& value = period.at(measure.key);
+      if (value.is_number()) values.push_back(value.to_number<double>());
+    }
+    minimum[measure.key] = mean[measure.key] = maximum[measure.key] = nullptr;
+    if (values.empty()) continue;
+    minimum[measure.key] = std::ranges::min(values);
+    mean[measure.key] =
+        std::reduce(values.begin(), values.end()) / static_cast<double>(values.size());
+    maximum[measure.key] = std::ranges::max(values);
+  }
+  return {{"minimum", minimum}, {"mean", mean}, {"maximum", maximum}};
+}
+
 }  // namespace
 
 json::Value backtest_json(const BacktestReport& report) {
@@ -250,6 +300,34 @@ std::string backtest_text(const BacktestReport& report) {
   text += detail_tables(report, result);
   if (!report.notes.empty()) text += "\n" + absl::StrJoin(report.notes, "\n") + "\n";
   return text;
+}
+
+json::Value rolling_json(const json::Array& reports, std::vector<std::string> notes) {
+  json::Array periods;
+  for (const json::Value& report : reports) {
+    periods.push_back(rolling_period(report));
+    for (const json::Value& note : report.at("notes").as_array()) {
+      std::string text(note.as_string());
+      if (std::ranges::count(notes, text) == 0) notes.push_back(std::move(text));
+    }
+  }
+  return json::Object{{"periods", periods},
+                      {"range", rolling_range(periods)},
+                      {"notes", json::Array(notes.begin(), notes.end())}};
+}
+
+std::string rolling_text(const json::Value& result) {
+  json::Array rows = result.at("periods").as_array();
+  for (const auto& [name, figures] : result.at("range").as_object())
+    rows.emplace_back(figures).as_object()["first_day"] = name;
+  std::vector<ReportColumn> columns = {{"first day", "first_day"}};
+  for (const ReportColumn& measure : kRollingMeasures) columns.push_back(measure);
+  std::string text;
+  for (const json::Value& note : result.at("notes").as_array())
+    absl::StrAppend(&text, note.as_string().c_str(), "\n");
+  return text + report_table(absl::StrCat(rows[0].at("name").as_string().c_str(), " against ",
+                                          rows[0].at("baseline").as_string().c_str()),
+                             rows, columns);
 }
 
 std::string threshold_chart(const BacktestReport& report) {

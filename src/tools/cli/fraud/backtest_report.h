@@ -10,6 +10,8 @@
 // The result of `fraud backtest`, and its output as text, JSON and charts. The functions are pure.
 namespace bookstore::cli {
 
+inline constexpr char kPlainRegression[] = "plain logistic regression";  // a baseline's name
+
 struct BacktestReport {
   struct Baseline {
     std::string name;
@@ -35,6 +37,10 @@ struct BacktestReport {
 
 std::string backtest_text(const BacktestReport& report);
 json::Value backtest_json(const BacktestReport& report);
+// Returns the main figures of each period and their range. `reports` holds at least one result of
+// backtest_json(), whose notes are added to `notes`. rolling_text() formats the result.
+json::Value rolling_json(const json::Array& reports, std::vector<std::string> notes);
+std::string rolling_text(const json::Value& result);
 // These return SVG documents. The report's orders must include a fraud and a good order.
 std::string threshold_chart(const BacktestReport& report);
 std::string baseline_chart(const BacktestReport& report);

@@ -47,6 +47,14 @@ async function openTask(page, { id }, task, text) {
   await page.getByRole('link', { name: `${text}: order ${id.slice(-8)}` }).click();
 }
 
+test('a trial order of a live shop is not shown as one to pack', async (t) => {
+  const { page, order } = await openNewOrder(t);
+  const fulfilment = await fulfilmentOf(page, order);
+  await page.route(`**/orders/${order.id}/fulfilment`, (route) => route.fulfill({ json: { ...fulfilment, trial: true } }));
+  await page.reload();
+  await page.getByRole('region', { name: 'Order summary' }).getByText('Trial order').waitFor();
+});
+
 test('paid orders are listed express first, printed, and shipped in full or in part', async (t) => {
   const page = await signInWithBooks(t);
   const earlier = await placeOrder(page, { [HERBAL]: 1 }, { shipping_class: 'express' });

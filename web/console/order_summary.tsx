@@ -3,16 +3,20 @@ import { money } from '../shared/money';
 import type { Address, Order } from './action_effects';
 import { conditionSuffix } from './book_fields';
 import { date } from './format';
+import type { Fulfilment } from './fulfilment/types';
 import { OrderPrices, PaymentProvider, PaymentResolution, PayUntil } from './order_prices';
 import { statusText } from './order_status';
+import { useResource } from './requests';
 
 const formatAddress = ({ line1, line2, postal_code, city, region, country }: Address) => [line1, line2, postal_code, city, region, country].filter(Boolean).join(', ');
 
 export function OrderSummary({ order }: { order: Order }) {
   const { status, created_at, totals, lines, operator: { customer, billing_address, shipping_address, anonymised_at } } = order;
+  // Shares its request with OrderFulfilment.
+  const fulfilment = useResource<Fulfilment>(`/admin/v1/orders/${order.id}/fulfilment`, { enabled: status === 'completed' }).data;
   return (
     <section className="order-summary" aria-label="Order summary">
-      <p><b>{statusText(status, order.fulfillment?.status)}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
+      <p><b>{fulfilment?.trial ? 'Trial order' : statusText(status, order.fulfillment?.status)}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
       <PayUntil order={order} />
       <ul>{lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
       <OrderPrices order={order} />

@@ -1,6 +1,7 @@
 // Client-side router on the History API, with scroll restoration. Used by the shop and the console.
 import { createContext, forwardRef, useContext, useEffect, useLayoutEffect, useState, type AnchorHTMLAttributes } from 'react';
 import { flushSync } from 'react-dom';
+import { restoreScroll, saveScroll } from './scroll';
 import { SHOP_NAME, withBase, withoutBase } from './site';
 
 // The current URL, without the shop's sub-path, like every URL that this file takes.
@@ -16,14 +17,19 @@ export const RouteProvider = Context.Provider;
 type Listener = (navigationKind: 'new' | 'back' | 'same') => void;
 let notify: Listener = () => {};
 
-const scrollOffsets = new Map<string, number>();  // Scroll offset of each history entry.
-const entryId = () => history.state?.spot ?? 'first';
+const newEntry = () => ({ spot: crypto.getRandomValues(new Uint32Array(1))[0] });
+
+// Returns the id of the current history entry. An entry that the browser created gets one first.
+function entryId(): number {
+  if (!history.state?.spot) history.replaceState(newEntry(), '');
+  return history.state.spot;
+}
 
 // Navigates without a page load. `same` marks a new query on the same page, which keeps the scroll
 // position and focus. `replace` replaces the current history entry.
 export function navigate(url: string, { same = false, replace = false } = {}) {
-  scrollOffsets.set(entryId(), scrollY);
-  history[replace ? 'replaceState' : 'pushState']({ spot: replace ? entryId() : crypto.getRandomValues(new Uint32Array(1))[0] }, '', withBase(url));
+  saveScroll(entryId());
+  history[replace ? 'replaceState' : 'pushState'](replace && same ? { spot: entryId() } : newEntry(), '', withBase(url));
   notify(same ? 'same' : 'new');
 }
 
@@ -52,17 +58,21 @@ export function useRouter(): Route {
       setRoute((before) => currentRoute(before.visit + (kind === 'same' ? 0 : 1)));
     };
     const onPopState = () => {
-      scrollOffsets.set(previousEntry, scrollY);
+      saveScroll(previousEntry);
       notify('back');
     };
-    addEventListener('popstate', onPopState);
-    return () => removeEventListener('popstate', onPopState);
+    const onLeave = () => saveScroll(previousEntry);
+    const listeners = new AbortController();
+    const { signal } = listeners;
+    addEventListener('popstate', onPopState, { signal });
+    addEventListener('pagehide', onLeave, { signal });
+    addEventListener('visibilitychange', onLeave, { signal });  // A hidden tab can be discarded without pagehide.
+    return () => listeners.abort();
   }, []);
-  // Scroll a new page to the top, and restore the previous position when going back.
+  // Scroll a new page to the top, and restore the previous position after Back or a reload.
   useLayoutEffect(() => {
-    if (navigationKind === 'same') return;
-    scrollTo(0, navigationKind === 'back' ? scrollOffsets.get(entryId()) ?? 0 : 0);
     if (navigationKind === 'new') document.querySelector<HTMLElement>('main')?.focus({ preventScroll: true });
+    return restoreScroll(entryId());
   }, [route.visit]);
   return route;
 }

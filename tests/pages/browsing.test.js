@@ -74,10 +74,11 @@ test('Back restores the results and the scroll position', async (t) => {
   assert.ok(Math.abs(await page.evaluate(() => scrollY) - scrollPosition) < 5);
 });
 
-test('the book page lists similar books with reasons', async (t) => {
+test('the book page lists similar books with prices and reasons', async (t) => {
   const page = await visit(t, '/books/bk_0267');
   const similar = page.getByRole('region', { name: 'Similar books' });
   await similar.getByText('By the same author').first().waitFor();
+  assert.equal(await similar.getByText(/^€/).count(), await similar.locator('.book').count());
   await similar.getByRole('link', { name: 'The Dispossessed' }).click();
   await hasHeading(page, 'The Dispossessed');
 });

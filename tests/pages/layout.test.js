@@ -17,7 +17,7 @@ const STATES = {
   'home, two filters': { path: '/?language=en&subject=classic', selector: '.chosen' },
   'no search results': { path: '/?q=xqztv', selector: '#none h2' },
   'no results for the filters': { path: '/?subject=computing&language=et', selector: '#none h2' },
-  'a book': { path: '/books/bk_0267', selector: '.like' },
+  'a book': { path: '/books/bk_0267', selector: '.book-section' },
   'a book in Hebrew': { path: '/books/bk_0094', selector: '.about' },
   'a book in Japanese': { path: '/books/bk_0148', selector: '.about' },
   'no such book': { path: '/books/bk_none', selector: 'h1' },

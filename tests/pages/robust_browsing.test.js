@@ -12,7 +12,7 @@ const BOOK = {
   subjects: ['travel'], description: 'The first paragraph.\n\nThe <b>second</b> one.', price: euros(1250), available: 9,
   contributors: [{ name: 'Tom Okafor', role: 'translator' }, { name: 'Lea Brandt', role: 'translator' }], publisher: 'Heron & Daughters', binding: 'paperback',
   series: { name: 'Crossings', volume: '2' }, other_titles: ['A sóút'], publication_date: '2019-03-01', supplier_availability: 'out_of_print',
-  condition: 'very_good', condition_note: 'Name on the flyleaf.', other_offers: [{ id: 'bk_0094', condition: 'new', binding: 'paperback', price: euros(1234567), available: 0 }],
+  condition: 'very_good', condition_note: 'Name on the flyleaf.', other_offers: [{ id: 'bk_0094', title: 'The Salt Road', language: 'en', condition: 'new', binding: 'paperback', price: euros(1234567), available: 0 }],
 };
 const mockBook = (page, book = () => BOOK) => page.route(`**/v1/books/${BOOK.id}`, (route) => route.fulfill({ json: book() }));
 const returnToTab = (page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
@@ -180,7 +180,7 @@ test('the search starts only when an input method commits its text', async (t) =
 // ---- Large text ----
 
 const CART = { key: '0123456789abcdef', items: [{ book_id: BOOK.id, quantity: 2 }, { book_id: 'bk_0094', quantity: 1 }] };
-const PAGES = { '/?language=en': '.chosen', [`/books/${BOOK.id}`]: '.like', '/cart': '.sum', '/cart/checkout': '.totals', '/orders': '.orders svg', [`/orders/${ID}`]: '.steps', '/help': '.help' };
+const PAGES = { '/?language=en': '.chosen', [`/books/${BOOK.id}`]: '.book-section', '/cart': '.sum', '/cart/checkout': '.totals', '/orders': '.orders svg', [`/orders/${ID}`]: '.steps', '/help': '.help' };
 
 for (const locale of ['en-IE', 'de-DE']) {
   test(`text at 200 % needs no sideways scrolling and splits no word of the header, in ${locale}`, async (t) => {

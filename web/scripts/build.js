@@ -49,11 +49,11 @@ function render(page, outputs) {
     .replace(/\{([\w-]+\.\w+)\}/g, (_, name) => ASSETS + basename(find(name)));
 }
 
-// With `apiUrl`, the path gets a copy of the page that preloads this request.
-function publishPage(path, page, html, apiUrl) {
-  if (!apiUrl) return publish(path, page, html, 'no-cache');
-  const link = `  <link rel="preload" href="{{base}}${apiUrl.replaceAll('&', '&amp;')}" as="fetch" crossorigin>\n`;
-  return publish(path, page.replace('.html', '-preload.html'), html.replace('</head>', `${link}</head>`), 'no-cache');
+// With `apiUrls`, the path gets a copy of the page that preloads these requests.
+function publishPage(path, page, html, apiUrls) {
+  if (!apiUrls) return publish(path, page, html, 'no-cache');
+  const links = apiUrls.map((url) => `  <link rel="preload" href="{{base}}${url.replaceAll('&', '&amp;')}" as="fetch" crossorigin>\n`).join('');
+  return publish(path, page.replace('.html', '-preload.html'), html.replace('</head>', `${links}</head>`), 'no-cache');
 }
 
 // Returns the texts of the pages that the server renders, by language and key.

@@ -11,6 +11,13 @@ export const browserLocales = navigator.languages.flatMap((tag) => {
 
 export const region = browserLocales.find((locale) => locale.region)?.region;
 
+// Returns the browser's region for its first language, or else the most likely one of that language.
+// The regions of other languages are ignored, because many browsers append "en-US" to their list.
+export function likelyRegion(): string {
+  const [first] = browserLocales;
+  return (browserLocales.find((locale) => locale.language === first.language && locale.region) ?? first?.maximize())?.region ?? '';
+}
+
 function localeFor(language: string): string {
   const ownRegion = browserLocales.find((locale) => locale.language === language && locale.region)?.region ?? region;
   return ownRegion ? `${language}-${ownRegion}` : language;

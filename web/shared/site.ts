@@ -3,6 +3,9 @@ const setting = (name: string) => globalThis.document?.querySelector<HTMLMetaEle
 
 export const SHOP_NAME = setting('application-name') ?? 'Bookstore';
 
+// Read from the server's header, before the script replaces it.
+export const LOGO_URL = globalThis.document?.querySelector<HTMLImageElement>('.logo')?.src;
+
 // Empty at the root of a host, otherwise a path such as "/shop".
 export const BASE_PATH = setting('base-path') ?? '';
 

@@ -1,7 +1,7 @@
 // Per-country address forms for the checkout: field order, labels, and the fields that the server
 // requires. tables/make_tables.js generates the table.
 import table from 'tables/addresses.json';
-import { LOCALE, browserLocales } from '../shared/locale';
+import { LOCALE, likelyRegion } from '../shared/locale';
 import { t, type MessageKey } from './messages';
 import { countryName } from './recipient';
 
@@ -26,14 +26,8 @@ const AUTOCOMPLETE: Record<FieldName, string> = {
 export const sortedCountries = (codes = Object.keys(countries)) => codes.map((code) => ({ code, name: countryName(code) }))
   .sort((a, b) => a.name.localeCompare(b.name, LOCALE));
 
-// Returns the country to preselect: the browser's region for its first language, or else the most
-// likely country of that language. Returns '' if that is no country, as for "es-419". The regions of
-// other languages are ignored, because many browsers append "en-US" to their list.
-export function defaultCountry(): string {
-  const [first] = browserLocales;
-  const locale = browserLocales.find(({ language, region }) => language === first.language && region) ?? first?.maximize();
-  return locale?.region && countries[locale.region] ? locale.region : '';
-}
+// Returns the country to preselect, or '' if the browser's region is no country, as for "es-419".
+export const defaultCountry = () => (countries[likelyRegion()] ? likelyRegion() : '');
 
 // Returns the rows of the address form for an ISO 3166-1 alpha-2 code, or a generic form for an
 // unknown code.

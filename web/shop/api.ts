@@ -102,6 +102,9 @@ function cacheBook(id: string, book: Book | undefined, request: number) {
   if ((bookCache.get(id)?.request ?? 0) <= request) setNewest(bookCache, id, { book, request }, CACHED_BOOKS);
 }
 
+// Adds books from another response. They do not replace those that the functions below have read.
+export const cacheBooks = (books: Book[]) => books.forEach((book) => cacheBook(book.id, book, 0));
+
 export async function readBook(id: string): Promise<Book> {
   const request = ++bookRequests;
   try {

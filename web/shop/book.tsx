@@ -1,14 +1,15 @@
 // The book page: details, price, "Add to cart" and similar books.
 import { useEffect, useState, type CSSProperties } from 'react';
-import { isPermanent, readBook, cachedBook, type Book, type Suggestion, type SuggestionList } from './api';
+import { isPermanent, readBook, cachedBook, type Book } from './api';
 import { BookFacts, People } from './book_facts';
 import { useReturnCount } from './cache';
 import { t } from './messages';
-import { customerRequest } from './customer';
+import { Delivery } from './delivery';
 import { cover } from '../shared/covers';
 import { cart, useStore } from './storage';
-import { BookItem, Cover, BookGrid, Stock, Title, bookUrl, conditionText, money, offerText, formatSuggestionReason } from './components';
+import { Cover, Stock, Title, bookUrl, conditionText, languageName, money, offerText } from './components';
 import { PriceNote } from './shop_info';
+import { SimilarBooks } from './suggestions';
 import { Link, useTitle } from '../shared/router';
 
 const RETRY_MS = 3000;
@@ -46,7 +47,7 @@ function AddToCart({ book }: { book: Book }) {
       <div className="buy">
         <p className="price number">{money(book.price)}</p>
         {book.available !== 0 && <button className="button" aria-disabled={atLimit} onClick={() => { if (!atLimit) cart.add(book); }}>{t('book.add_to_cart')}</button>}
-        <Stock available={book.available} />
+        <Stock book={book} />
       </div>
       <PriceNote />
       <p role="status">{quantity > 0 && <>
@@ -57,24 +58,35 @@ function AddToCart({ book }: { book: Book }) {
   );
 }
 
-// Lists the other new and used copies of the same ISBN.
-const OtherOffers = ({ offers }: { offers: NonNullable<Book['other_offers']> }) => (
-  <section className="offers" aria-labelledby="offers-title">
-    <h2 id="offers-title">{t('book.other_offers')}</h2>
-    <ul>{offers.map((offer) => (
-      <li key={offer.id}>
-        <Link href={bookUrl(offer.id)}>
-          <span>{[offerText({ binding: offer.binding }), conditionText(offer.condition) || t('condition.new')].filter(Boolean).join(' · ')}</span>
-          {' '}<span className="number">{money(offer.price)}</span>
-        </Link>
-        <p className="small soft"><bdi>{offer.condition_note}</bdi> <Stock available={offer.available} /></p>
-      </li>
-    ))}</ul>
-  </section>
-);
+type Offer = NonNullable<Book['other_offers']>[number];
+
+// Describes an offer by what distinguishes it from `book`.
+function OtherOffer({ offer, book }: { offer: Offer; book: Book }) {
+  const name = [offerText({ binding: offer.binding }), conditionText(offer.condition) || t('condition.new')];
+  const differences = (['title', 'edition', 'publisher'] as const).map((field) => offer[field] !== book[field] && offer[field]);
+  const language = offer.language !== book.language && offer.language !== 'und' && languageName(offer.language);
+  return (
+    <li>
+      <Link href={bookUrl(offer.id)}><span>{name.filter(Boolean).join(' · ')}</span> <span className="number">{money(offer.price)}</span></Link>
+      <p className="small soft"><bdi>{[...differences, language, offer.condition_note].filter(Boolean).join(' · ')}</bdi> <Stock book={offer} /></p>
+    </li>
+  );
+}
+
+// Lists the work's other formats and copies, without used copies that have been sold.
+function OtherOffers({ book }: { book: Book }) {
+  const offers = book.other_offers?.filter(({ condition, available }) => condition === 'new' || available !== 0);
+  if (!offers?.length) return null;
+  return (
+    <section className="offers" aria-labelledby="offers-title">
+      <h2 id="offers-title">{t('book.other_offers')}</h2>
+      <ul>{offers.map((offer) => <OtherOffer key={offer.id} offer={offer} book={book} />)}</ul>
+    </section>
+  );
+}
 
 function BookDetails({ book }: { book: Book }) {
-  const { title, subtitle, language, authors, description, other_offers: offers = [] } = book;
+  const { title, subtitle, language, authors, description } = book;
   const paragraphs = description.split('\n').filter((line) => line.trim());
   return (
     <article className="about">
@@ -82,31 +94,11 @@ function BookDetails({ book }: { book: Book }) {
       {subtitle && <p className="subtitle"><Title title={subtitle} language={language} /></p>}
       {authors.length > 0 && <p className="by"><People names={authors} /></p>}
       <AddToCart book={book} />
-      {offers.length > 0 && <OtherOffers offers={offers} />}
+      {book.available !== 0 && <Delivery price={book.price} />}
+      <OtherOffers book={book} />
       {paragraphs.length > 0 && <div className="description">{paragraphs.map((paragraph, index) => <p key={index} dir="auto">{paragraph}</p>)}</div>}
       <BookFacts book={book} />
     </article>
-  );
-}
-
-// Lists similar books. Suggestions have no cover image, so each book is fetched first if
-// `hasCoverImages` is set.
-function SimilarBooks({ id, hasCoverImages }: { id: string; hasCoverImages: boolean }) {
-  const [books, setBooks] = useState<Suggestion[]>([]);
-  useEffect(() => {
-    let mounted = true;
-    customerRequest<SuggestionList>(`/v1/books/${encodeURIComponent(id)}/similar?limit=6`).then(async ({ body: { items } }) => {
-      if (hasCoverImages) await Promise.all(items.map(({ book_id }) => readBook(book_id).catch(() => {})));
-      if (mounted) setBooks(items);
-    }, () => {});
-    return () => { mounted = false; };
-  }, [id]);
-  if (!books.length) return null;
-  return (
-    <section className="like" aria-labelledby="like-title">
-      <h2 id="like-title">{t('book.similar')}</h2>
-      <BookGrid>{books.map((book) => <BookItem key={book.book_id} book={{ ...book, id: book.book_id }} reason={formatSuggestionReason(book.because)} />)}</BookGrid>
-    </section>
   );
 }
 
@@ -130,7 +122,7 @@ export function BookPage({ id }: { id: string }) {
     <main id="main" className="one-book" tabIndex={-1}>
       <div className="stage" style={{ '--ground': cover(book).background } as CSSProperties}><Cover {...book} /></div>
       <BookDetails book={book} />
-      <SimilarBooks key={id} id={id} hasCoverImages={book.cover !== undefined} />
+      <SimilarBooks id={id} />
     </main>
   );
 }

@@ -1,7 +1,7 @@
 // The table of bibliographic details on the book page.
 import { Fragment, type ReactNode } from 'react';
 import type { Book } from './api';
-import { languageName, valueName } from './components';
+import { formatCalendarDate, languageName, valueName } from './components';
 import { hasMessage, rich, t } from './messages';
 import { searchUrl } from './search_query';
 import { LOCALE } from '../shared/locale';
@@ -13,13 +13,6 @@ const filterLink = (filter: string, value: string) => <Link href={searchUrl(new 
 
 // Links each name to that person's books.
 export const People = ({ names }: { names: string[] }) => <span translate="no">{separated(names.map((name) => filterLink('author', name)))}</span>;
-
-// Formats YYYY, YYYY-MM or YYYY-MM-DD with the precision that it has.
-function formatPublicationDate(date: string): string {
-  const [year, month, day] = date.split('-');
-  if (!month) return year;
-  return new Date(`${year}-${month}-${day ?? '01'}`).toLocaleDateString(LOCALE, { timeZone: 'UTC', year: 'numeric', month: 'long', day: day ? 'numeric' : undefined });
-}
 
 // A fact without a value is not shown.
 type Fact = [label: string, value: ReactNode];
@@ -43,9 +36,11 @@ export function BookFacts({ book }: { book: Book }) {
     [t('book.series'), series && seriesText(series)],
     [t('book.other_titles'), otherTitles.length > 0 && separated(otherTitles.map((title) => <bdi>{title}</bdi>), ' · ')],
     [t('book.publisher'), publisher && filterLink('publisher', publisher)],
-    [t('book.publication_date'), date && formatPublicationDate(date)],
+    [t('book.publication_date'), date && formatCalendarDate(date)],
+    [t('book.edition'), book.edition && <bdi>{book.edition}</bdi>],
+    [t('book.pages'), book.page_count?.toLocaleString(LOCALE)],
     [t('book.first_published'), year !== undefined && (year < 0 ? t('book.year_bc', { year: -year }) : `${year}`)],
-    [t('book.language'), languageName(book.language)],
+    [t('book.language'), book.language !== 'und' && languageName(book.language)],
     [t('book.isbn'), book.isbn13 && <span className="number">{book.isbn13}</span>],
     [t('book.barcodes'), book.barcodes?.join(', ')],
     [t('book.supplier'), valueName('supplier_availability', book.supplier_availability)],

@@ -19,3 +19,23 @@ export function useReturnCount(): number {
   }, []);
   return count;
 }
+
+const OPTIONAL_VALUES_MAX = 50;
+const optionalValues = new Map<string, unknown>();
+
+// Loads data that a page can do without. Returns the last value for `key` at once, if there is one,
+// and refreshes it. Ignores a failure, and loads nothing without a key.
+export function useOptional<Value>(key: string | undefined, load: () => Promise<Value>): Value | undefined {
+  const [, rerender] = useState({});
+  useEffect(() => {
+    if (!key) return undefined;
+    let current = true;
+    load().then((value) => {
+      if (!current) return;
+      setNewest(optionalValues, key, value, OPTIONAL_VALUES_MAX);
+      rerender({});
+    }, () => {});
+    return () => { current = false; };
+  }, [key, useReturnCount()]);
+  return key ? optionalValues.get(key) as Value | undefined : undefined;
+}

@@ -6,6 +6,7 @@ import { Cover, Title, bookUrl, money, formatSum, offerText } from './components
 import { isEnter, withAsciiDigits } from './digits';
 import { rich, t } from './messages';
 import { PriceNote } from './shop_info';
+import { CartSuggestions } from './suggestions';
 import { Link, useTitle } from '../shared/router';
 
 const LINES_MAX = 100;  // The limit of POST /v1/checkout.
@@ -133,6 +134,7 @@ export function CartPage() {
           <Link className="button" href="/">{t('cart.find_book')}</Link>
         </div>
       )}
+      <CartSuggestions lines={lines} />
     </main>
   );
 }

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import { Problem, readBook, cachedBook, type Book, type Money } from './api';
 import { useReturnCount } from './cache';
 import { cart, offerOf, useStore, type Item, type Line } from './storage';
-import { conditionText, money, valueName } from './components';
+import { conditionText, formatCalendarDate, money, valueName } from './components';
 import { t } from './messages';
 
 const RETRY_MS = 3000;
@@ -46,6 +46,7 @@ function offerNotes(item: Item, book: Book) {
 // Describes every difference between the line and what the shopper chose; '' if there is none.
 export function noteOf(line: Line): string {
   const { item, book, most } = line;
+  if (book?.on_sale_date) return t('cart.not_yet_on_sale', { date: formatCalendarDate(book.on_sale_date) });
   if (most === 0) return t(book ? 'cart.sold_out' : 'cart.not_sold');
   return [quantityNote(line), ...book ? [priceNote(item, book), ...offerNotes(item, book)] : []].filter(Boolean).join(' ');
 }

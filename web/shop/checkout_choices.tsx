@@ -4,7 +4,7 @@ import { isEnter } from './digits';
 import { Field, type Form } from './form';
 import { t } from './messages';
 import { fieldMessage } from './problems';
-import { daysText, deliveryPrice } from './totals';
+import { deliveryPrice, deliveryTerms } from './totals';
 import { money } from '../shared/money';
 
 export function DeliveryOptions({ form, quote, locked }: { form: Form; quote: Quote; locked: boolean }) {
@@ -12,13 +12,13 @@ export function DeliveryOptions({ form, quote, locked }: { form: Form; quote: Qu
   return (
     <fieldset className="options" disabled={locked}>
       <legend>{t('delivery.method')}</legend>
-      {quote.delivery_options.map(({ shipping_class: name, price, days_min, days_max, free_from }) => (
-        <label className="tick" key={name}>
-          <input type="radio" name="delivery" checked={name === chosen} onChange={() => form.set('shipping_class', name)} />
-          <span>{t(`delivery.${name}`)}{' '}
-            <span className="small soft">{daysText(days_min, days_max)}{free_from && price.minor > 0 && ` · ${t('delivery.free_from', { amount: money(free_from) })}`}</span>
+      {quote.delivery_options.map((option) => (
+        <label className="tick" key={option.shipping_class}>
+          <input type="radio" name="delivery" checked={option.shipping_class === chosen} onChange={() => form.set('shipping_class', option.shipping_class)} />
+          <span>{t(`delivery.${option.shipping_class}`)}{' '}
+            <span className="small soft">{deliveryTerms(option)}</span>
           </span>
-          {' '}<span className="number">{deliveryPrice(price)}</span>
+          {' '}<span className="number">{deliveryPrice(option.price)}</span>
         </label>
       ))}
     </fieldset>

@@ -1,6 +1,6 @@
 // Components and formatting helpers that several shop pages use.
 import { memo, type ReactNode } from 'react';
-import { cachedBook, type SuggestionReason, type Book } from './api';
+import { cachedBook, type Book } from './api';
 import { Cover as BookCover, type CoverProps } from '../shared/cover';
 import { hasMessage, t } from './messages';
 import { LOCALE } from '../shared/locale';
@@ -39,6 +39,13 @@ export const formatList = (names: string[]) => new Intl.ListFormat(LOCALE).forma
 export const capitalise = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 export const bookUrl = (id: string) => `/books/${encodeURIComponent(id)}`;
 
+// Formats YYYY, YYYY-MM or YYYY-MM-DD with the precision that it has.
+export function formatCalendarDate(date: string): string {
+  const [year, month, day] = date.split('-');
+  if (!month) return year;
+  return new Date(`${year}-${month}-${day ?? '01'}`).toLocaleDateString(LOCALE, { timeZone: 'UTC', year: 'numeric', month: 'long', day: day ? 'numeric' : undefined });
+}
+
 // ---- Books ----
 
 // Marks a title with its language and isolates its text direction from the surrounding layout.
@@ -62,27 +69,35 @@ export const offerText = ({ binding, condition }: { binding?: string; condition?
 // The condition of a used copy, below its title in a summary of an order.
 export const UsedCopy = ({ condition }: { condition?: string }) => (conditionText(condition) ? <span className="used-copy small soft"> {conditionText(condition)}</span> : null);
 
+type Availability = Pick<Book, 'available' | 'condition' | 'on_sale_date' | 'supplier_availability'>;
+
+// States why a book without available copies cannot be bought.
+function unavailableText({ condition, on_sale_date: date, supplier_availability: supplier }: Availability): string {
+  if (date) return t('book.on_sale_from', { date: formatCalendarDate(date) });
+  if (condition !== 'new' || !supplier) return t('book.sold_out');
+  return supplier === 'available' ? t('book.not_in_stock') : valueName('supplier_availability', supplier);
+}
+
 // Shows the stock level if it is known and at most three copies.
-export function Stock({ available }: { available?: number }) {
-  if (available === 0) return <span className="state over">{t('book.sold_out')}</span>;
+export function Stock({ book }: { book: Availability }) {
+  const { available } = book;
+  if (available === 0) return <span className="state over">{unavailableText(book)}</span>;
   if (available === undefined || available > 3) return null;
   return <span className="state wait">{t('book.copies_left', { count: available })}</span>;
 }
 
-// Formats the reason for a suggestion. Returns '' if there is nothing to show.
-export function formatSuggestionReason({ kind, title, customers, subjects = [], author, next_volume }: SuggestionReason): string {
-  if (next_volume) return t('suggestion.next_volume');
-  if (kind === 'because_you_bought') return t('suggestion.because_you_bought', { title });
-  if (kind === 'bought_together') return t('suggestion.bought_together', { count: customers });
-  if (kind === 'popular') return t('suggestion.popular', { count: customers });
-  if (author) return t('suggestion.same_author');
-  return subjects.length ? t('suggestion.subjects', { subjects: formatList(subjects.slice(0, 2)) }) : '';
+// Returns texts such as "4 used from €8.00", except one that would describe only the book itself.
+function workOffers({ work, condition, available }: Book): string[] {
+  return (['new', 'used'] as const).flatMap((kind) => {
+    const offers = work?.[kind];
+    const own = available !== 0 && (condition === 'new') === (kind === 'new') ? 1 : 0;
+    return offers && offers.count > own ? t(`book.${kind}_from`, { count: offers.count, price: money(offers.from) }) : [];
+  });
 }
 
-type ListedBook = CoverProps & Partial<Pick<Book, 'language' | 'price' | 'available' | 'binding' | 'condition' | 'series'>>;
-
-export const BookItem = memo(function BookItem({ book, reason }: { book: ListedBook; reason?: string }) {
+export const BookItem = memo(function BookItem({ book, reason, children }: { book: Book; reason?: string; children?: ReactNode }) {
   const { series } = book;
+  const others = workOffers(book);
   const offer = offerText(book);
   return (
     <li className="book">
@@ -92,12 +107,22 @@ export const BookItem = memo(function BookItem({ book, reason }: { book: ListedB
         {book.authors.length > 0 && <p className="soft"><bdi translate="no">{book.authors.join(', ')}</bdi></p>}
         {series?.volume && <p className="edition">{t('book.series_volume', { series: series.name, volume: series.volume })}</p>}
         {offer && <p className="edition">{offer}</p>}
-        {reason ? <p>{reason}</p> : book.price && <p><span className="number">{money(book.price)}</span> <Stock available={book.available} /></p>}
+        <p><span className="number">{money(book.price)}</span> {(book.available === 0 || !others.length) && <Stock book={book} />}</p>
+        {others.map((text) => <p key={text}>{text}</p>)}
+        {reason && <p className="reason">{reason}</p>}
       </div>
+      {children}
     </li>
   );
 });
 
 export const BookGrid = ({ children }: { children: ReactNode }) => <ul className="shelf">{children}</ul>;
+
+export const SECTION_BOOKS = 6;
+
+// A short list of BookItems with a heading, or nothing if it is empty.
+export const BookSection = ({ title, children }: { title: string; children: ReactNode[] }) => (
+  children.length ? <section className="book-section" aria-label={title}><h2>{title}</h2><BookGrid>{children}</BookGrid></section> : null
+);
 
 export const formatDate = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric', timeZone: TIME_ZONE });

@@ -11,7 +11,7 @@ const SUBJECTS_SHOWN = 14;
 // Counts the books that the query matches without the filter `name`.
 async function countWithout(name: string, query: URLSearchParams) {
   const widerQuery = buildQuery(query, { [name]: '' });
-  const { items, total, next_cursor } = await readBooks(new URLSearchParams([...widerQuery, ['limit', '100']]));
+  const { items, total, next_cursor } = await readBooks(new URLSearchParams([...widerQuery, ['limit', '100'], ['group', 'work']]));
   const books = next_cursor ? total ?? items.length : items.length;
   return { name, value: query.get(name)!, widerQuery, books, exact: !next_cursor || total !== undefined };
 }

@@ -14,7 +14,8 @@ function Filter({ name, page, query, currency }: QueryProps & { name: string; pa
   const counts: Record<string, (string | number)[][]> = page.counts ?? {};
   const shown = (counts[name] ?? []).map(([value, count]) => [`${value}`, +count] as const)
     // Hide values that match all books or none.
-    .filter(([value, count]) => value === current || (count > 0 && count < books));
+    .filter(([value, count]) => value === current || (count > 0 && count < books))
+    .sort(([a], [b]) => +(a === 'und') - +(b === 'und'));  // The unknown language is last.
   if (!shown.length) return null;
   const first = shown.filter(([value], i) => i < 7 || value === current);
   const rest = shown.filter((entry) => !first.includes(entry));
@@ -23,7 +24,7 @@ function Filter({ name, page, query, currency }: QueryProps & { name: string; pa
       <Link same href={searchUrl(buildQuery(query, { [name]: value === current ? '' : value }))} aria-current={value === current || undefined}
         ref={(link) => { if (clickedValue.current === value && document.activeElement === document.body) link?.focus(); }}
         onClick={() => { clickedValue.current = value; }}>
-        {FILTERS[name].format(value, currency)} <span className="number soft">{count.toLocaleString(LOCALE)}</span>
+        {FILTERS[name].format(value, currency)} <span className="number soft">{page.approximate && '≈ '}{count.toLocaleString(LOCALE)}</span>
       </Link>
     </li>
   );

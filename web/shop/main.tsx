@@ -12,7 +12,7 @@ import { Search } from './search';
 import { LANGUAGES, language, loadLanguage, preferredLanguage, rememberLanguage, rich, t, type Language } from './messages';
 import { tolerateTranslation } from '../shared/translation';
 import { OrderAlerts } from './order_alerts';
-import { SHOP_NAME, withBase } from '../shared/site';
+import { LOGO_URL, SHOP_NAME, withBase } from '../shared/site';
 
 // Loads a page's script on demand. Loading fails when the browser is offline or the server has a
 // newer build; in both cases the page is reloaded as soon as the server responds.
@@ -70,7 +70,7 @@ function Header({ path }: Route) {
   const atCheckout = path === '/cart/checkout';
   return (
     <header className="head">
-      <Link className="shop-name" href="/" translate="no">{SHOP_NAME}</Link>
+      <Link className="shop-name" href="/" translate="no">{LOGO_URL && <img className="logo" alt="" src={LOGO_URL} />}{SHOP_NAME}</Link>
       {path !== '/' && !atCheckout && (
         <form role="search" action={withBase('/')} onSubmit={(event) => {
           event.preventDefault();

@@ -12,6 +12,7 @@ import { Covers, Title, UsedCopy, money } from './components';
 import { hasMessage, rich, t } from './messages';
 import { Challenge } from './payment/challenge';
 import { RecipientFacts } from './recipient';
+import { OrderSuggestions } from './suggestions';
 import { Totals, daysText } from './totals';
 import { Link, navigate, useTitle } from '../shared/router';
 import { orderNumber } from '../shared/order_number';
@@ -243,6 +244,7 @@ export function OrderPage({ id }: { id: string }) {
         <dt>{t('order.number')}</dt><dd><code>{orderNumber(order.id)}</code></dd>
         {!own && <><dt>{t('order.books_label')}</dt><dd>{rich('order.other_browser', { link: <Link href="/orders">{t('order.other_browser_link')}</Link> })}</dd></>}
       </dl>
+      {own && order.status === 'completed' && !unsuccessful && <OrderSuggestions order={own} />}
     </main>
   );
 }

@@ -1,42 +1,17 @@
 // The home and search page. The query is kept in the URL, so that results can be bookmarked, shared
 // and restored by Back.
-import { useEffect, useId, useRef, useState } from 'react';
-import { readBooks, type BookPage, type Suggestion, type SuggestionList } from './api';
-import { customerRequest } from './customer';
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'react';
+import { readBooks, type BookPage } from './api';
 import { ActiveFilters, Filters } from './filters';
 import { formatResultCount, useBooks } from './search_results';
 import { t } from './messages';
-import { useStore } from './storage';
+import { Highlights } from './home';
 import { EmptyResults } from './empty_results';
-import { BookItem, BookGrid, formatSuggestionReason } from './components';
+import { BookItem, BookGrid } from './components';
 import { navigate, useRoute, useTitle } from '../shared/router';
-import { searchUrl, buildQuery, type QueryProps } from './search_query';
+import { SORTS, activeFilters, searchUrl, buildQuery, type QueryProps } from './search_query';
 
 const DEBOUNCE_MS = 50;  // Keystrokes closer together than this cause one search.
-
-// ---- Recommendations for returning customers ----
-
-function ForYou() {
-  const [books, setBooks] = useState<Suggestion[]>([]);
-  const { token } = useStore();
-  useEffect(() => {
-    if (!token) return;
-    const controller = new AbortController();
-    customerRequest<SuggestionList>('/v1/customers/me/recommendations?limit=6', { signal: controller.signal }).then(({ body }) => setBooks(body.items), () => {});
-    return () => {
-      controller.abort();
-      setBooks([]);
-    };
-  }, [token]);
-  // Hide the section unless it is based on the customer's purchases.
-  if (!books.some(({ because }) => because.kind === 'because_you_bought')) return null;
-  return (
-    <section id="for-you" aria-labelledby="for-you-title">
-      <h2 id="for-you-title">{t('search.for_you')}</h2>
-      <BookGrid>{books.map((book) => <BookItem key={book.book_id} book={{ ...book, id: book.book_id }} reason={formatSuggestionReason(book.because)} />)}</BookGrid>
-    </section>
-  );
-}
 
 // ---- Search box ----
 
@@ -87,6 +62,19 @@ function SearchBox({ page, offline, onEnter, ...queryProps }: QueryProps & { pag
 
 // ---- Results ----
 
+function SortControl({ query }: QueryProps) {
+  const id = useId();
+  return (
+    <div className="field sort small">
+      <label htmlFor={id}>{t('sort.label')}</label>
+      <select id={id} value={query.get('sort') ?? ''} onChange={({ target }) => navigate(searchUrl(buildQuery(query, { sort: target.value })), { same: true, replace: true })}>
+        <option value="">{t(query.has('q') ? 'sort.relevance' : query.has('series') ? 'sort.volume' : 'sort.featured')}</option>
+        {[...SORTS].map(([value, label]) => <option key={value} value={value}>{t(label)}</option>)}
+      </select>
+    </div>
+  );
+}
+
 function Results({ page, queryText, loadMore }: { page: BookPage; queryText: string; loadMore: () => Promise<void> }) {
   const [failedPage, setFailedPage] = useState<BookPage>();
   const container = useRef<HTMLDivElement>(null);
@@ -96,9 +84,11 @@ function Results({ page, queryText, loadMore }: { page: BookPage; queryText: str
     if (focusIndex.current !== undefined) container.current?.querySelectorAll<HTMLElement>('.book a')[focusIndex.current]?.focus();
     focusIndex.current = undefined;
   }, [page.items.length]);
+  const [matches, related] = [false, true].map((wanted) => page.items.filter((book) => Boolean(book.related) === wanted).map((book) => <BookItem key={book.id} book={book} />));
   return (
     <div ref={container}>
-      <BookGrid>{page.items.map((book) => <BookItem key={book.id} book={book} />)}</BookGrid>
+      <BookGrid>{matches}</BookGrid>
+      {related.length > 0 && <section className="related" aria-label={t('search.related')}><h2>{t('search.related')}</h2><BookGrid>{related}</BookGrid></section>}
       {page.next_cursor && <button className="button second" onClick={() => {
         focusIndex.current = page.items.length;
         setFailedPage(undefined);
@@ -130,13 +120,18 @@ export function Search() {
   const q = query.get('q');
   useTitle(q ? t('search.title', { query: q }) : query.get('author') ?? query.get('series') ?? query.get('publisher') ?? undefined);
   const queryProps = { query, currency: useCurrency(query, page) };
+  const isHome = !q && !activeFilters(query).length;
+  useLayoutEffect(() => { if (!isHome) scrollTo(0, 0); }, [isHome]);  // Without the highlights, the list moves to the top.
   return (
     <main id="main" className="home" tabIndex={-1}>
       <SearchBox page={page} offline={offline} {...queryProps} onEnter={() => books.current?.focus()} />
-      {!`${query}` && <ForYou />}
+      {isHome && <Highlights />}
       <Filters page={page} {...queryProps} />
       <section id="books" ref={books} aria-labelledby="books-title" tabIndex={-1}>
-        <h2 id="books-title" className="visually-hidden">{t('search.books')}</h2>
+        <div className="list-head">
+          <h2 id="books-title" className={isHome ? undefined : 'visually-hidden'}>{t(isHome ? 'home.all_books' : 'search.books')}</h2>
+          {page?.items.length !== 0 && <SortControl query={query} />}
+        </div>
         {page && !page.items.length && <div id="none"><EmptyResults key={pageQuery} page={page} {...queryProps} query={new URLSearchParams(pageQuery)} /></div>}
         {page && <Results page={page} queryText={`${query}`} loadMore={loadMore} />}
       </section>

@@ -1,4 +1,4 @@
-// The search query (text and filters) as it is represented in the URL.
+// The search query (text, filters and sort order) as it is represented in the URL.
 import { shortMoney } from '../shared/money';
 import { capitalise, languageName, valueName } from './components';
 import { t, type MessageKey } from './messages';
@@ -18,6 +18,9 @@ export const FILTERS: Record<string, { title: MessageKey; pattern?: RegExp; form
   in_stock: { title: 'filters.stock', pattern: /^true$/, format: () => t('filters.in_stock') },
 };
 
+// The sort orders that a shopper can choose instead of the default, by the API's name.
+export const SORTS = new Map<string, MessageKey>([['newest', 'sort.newest'], ['price', 'sort.cheapest'], ['-price', 'sort.most_expensive'], ['title', 'sort.title']]);
+
 // Returns the valid search parameters of `params` with `changes` applied. An empty value removes a
 // parameter.
 export function buildQuery(params: URLSearchParams, changes: Record<string, string> = {}): URLSearchParams {
@@ -26,6 +29,8 @@ export function buildQuery(params: URLSearchParams, changes: Record<string, stri
     const value = (changes[name] ?? params.get(name) ?? '').trim();
     if (value && (FILTERS[name]?.pattern ?? /./).test(value)) query.set(name, value);
   }
+  const sort = changes.sort ?? params.get('sort') ?? '';
+  if (SORTS.has(sort)) query.set('sort', sort);
   return query;
 }
 

@@ -13,11 +13,11 @@ const EMPTY_PAGE: BookPage = { items: [], next_cursor: null, total: 0 };
 
 const resultCache = new Map<string, BookPage>();  // By query string, for back navigation.
 
-// Returns the request parameters for one page. Search results and the volumes of a series keep the
-// API's order; in other lists the newest books come first.
+// Returns the request parameters for one page. By default, search results and the volumes of a series
+// keep the API's order, and other lists start with the newest books that can be bought.
 const pageParams = (query: URLSearchParams, books: number, cursor?: string) => new URLSearchParams([
-  ...query, ['limit', `${Math.min(Math.max(books, PAGE_SIZE), MAX_PAGE_SIZE)}`],
-  ...query.has('q') || query.has('series') ? [] : [['sort', 'newest']], ...cursor ? [['cursor', cursor]] : [],
+  ...query, ['limit', `${Math.min(Math.max(books, PAGE_SIZE), MAX_PAGE_SIZE)}`], ['group', 'work'],
+  ...['q', 'series', 'sort'].some((name) => query.has(name)) ? [] : [['sort', 'featured']], ...cursor ? [['cursor', cursor]] : [],
 ]);
 
 // Appends pages to `page` until it has `books` books or all that match.
@@ -55,11 +55,13 @@ function loadResults(query: URLSearchParams, onPage: (page: BookPage) => void, o
     if (signal.aborted) return;
     page = next;
     setNewest(resultCache, `${query}`, next, CACHED_QUERIES);
+    // A reload reads as many books again.
+    if (next.items.length > PAGE_SIZE) history.replaceState({ ...history.state, books: next.items.length }, '');
     onPage(next);
   };
   // Refreshing and extending take turns, so that neither overwrites the other's result.
   const refresh = () => {
-    refreshing = Promise.allSettled([extending]).then(() => readFromStart(query, page?.items.length ?? 0, signal)).then(show, () => {
+    refreshing = Promise.allSettled([extending]).then(() => readFromStart(query, Math.max(page?.items.length ?? 0, history.state?.books ?? 0), signal)).then(show, () => {
       if (signal.aborted) return;
       onOffline();
       retryTimer = window.setTimeout(refresh, RETRY_MS);
@@ -104,8 +106,11 @@ export function useBooks(query: URLSearchParams) {
   return { ...results, loadMore: async () => loader.current?.loadMore() };
 }
 
-export function formatResultCount({ items, next_cursor, total }: BookPage): string {
-  const count = next_cursor ? Math.max(total ?? 0, items.length) : items.length;
-  if (total === undefined && next_cursor) return t('search.count_more_than', { count });
-  return count ? t('search.count', { count }) : t('search.count_none');
+// Related books are not counted.
+export function formatResultCount({ items, next_cursor, total, matches = total, more_matches, approximate }: BookPage): string {
+  const loaded = items.filter(({ related }) => !related).length;
+  const count = next_cursor ? Math.max(matches ?? 0, loaded) : loaded;
+  if (!count) return t(items.length ? 'search.only_related' : 'search.count_none');
+  if (more_matches || (matches === undefined && next_cursor)) return t('search.count_more_than', { count });
+  return t(approximate && next_cursor ? 'search.count_about' : 'search.count', { count });
 }

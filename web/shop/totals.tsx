@@ -1,11 +1,13 @@
 // The parts of a price, for the checkout and the order page.
-import type { OrderTotals } from './api';
+import type { OrderTotals, Quote } from './api';
 import { t } from './messages';
 import { LOCALE } from '../shared/locale';
 import { money, type Money } from '../shared/money';
 
 export const daysText = (min: number, max: number) => t(min === max ? 'delivery.days' : 'delivery.days_range', { min, count: max });
 export const deliveryPrice = (price: Money) => (price.minor ? money(price) : t('delivery.free'));
+export const deliveryTerms = ({ price, days_min, days_max, free_from }: Quote['delivery_options'][number]) => (
+  daysText(days_min, days_max) + (free_from && price.minor > 0 ? ` · ${t('delivery.free_from', { amount: money(free_from) })}` : ''));
 
 const percent = (basisPoints: number) => (basisPoints / 10_000).toLocaleString(LOCALE, { style: 'percent', maximumFractionDigits: 3 });
 

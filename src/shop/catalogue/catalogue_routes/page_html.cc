@@ -311,7 +311,8 @@ HtmlPage book_list_html(const PageSettings& settings, const std::string& title,
   const std::string introduction = title.empty() ? introduction_text(settings) : "";
   std::string html = text_element("h1", title.empty() ? settings.site.name : title) +
                      text_element("p", introduction) + "<ul>";
-  for (const auto& [book, revision] : books) {
+  for (const catalogue::ListedBook& listed : books) {
+    const catalogue::Book& book = listed.book;
     absl::StrAppend(&html, "<li>", link_element(settings, book_page_path(book.id), book.title),
                     text_element("p", join_facts({absl::StrJoin(book.authors, ", "),
                                                   offer_text(settings, book, std::nullopt)})),

@@ -216,7 +216,8 @@ class Bench {
     catalogue::Store store(pool_);
     BOOKSTORE_ASSIGN_OR_RETURN(auto listed, store.get_all(low_stock_ids, deadline));
     std::vector<catalogue::BookRow> books;
-    for (auto& [book, revision] : listed) {
+    for (auto& each : listed) {
+      catalogue::Book& book = each.book;
       const int64_t free = std::max<int64_t>(0, free_copies[book.id]);
       books.push_back({std::move(book), free + copies_needed});
     }

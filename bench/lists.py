@@ -8,7 +8,7 @@ import argparse
 import contextlib
 import csv
 import io
-import json
+import itertools
 import os
 import random
 import statistics
@@ -16,10 +16,14 @@ import subprocess
 import sys
 import tempfile
 import time
+import types
 import urllib.parse
 import urllib.request
 
-from history import FOLDER, bookstore, psql_command, running
+from history import FOLDER, psql_command, running
+
+sys.path.insert(0, str(FOLDER.parent / "tests" / "system" / "security"))
+from shop_client import checkout, checkout_body, request
 
 RATIO_MAX = 5
 # A parameter without a value gets that of a random book.
@@ -92,13 +96,24 @@ def compare_lists(ports, books, large_state):
     return max(ratios)
 
 
-def compare_purchases(state):
-    for indexing in (False, True) * 2:
+def compare_purchases(state, port, books):
+    """Prints the time from the checkout to the completed order. Each purchase is of another book, by another buyer."""
+    shop, times_ms = types.SimpleNamespace(port=port), {False: [], True: []}
+    stocked = enumerate(book["id"] for book in books if int(book["stock"]))
+    for indexing in (False, True) * 3:
         pause_indexing(state)
         if indexing:
             sql(state, "UPDATE suggestions.model SET loading_until = NULL; NOTIFY catalogue_changed")
-        report = json.loads(bookstore(state, "bench", "checkout", "--rate", 5, "--seconds", 10, "--json"))
-        print(f"purchase {'with' if indexing else 'without'} indexing: {report}")
+        time.sleep(5)  # The indexer notices after its current batch.
+        for number, book in itertools.islice(stocked, 20):
+            started = time.perf_counter()
+            accepted = checkout(shop, checkout_body(book=book), client=f"10.{number}.0.1")
+            order = request(shop, "GET", accepted.headers["Location"], headers={"Prefer": "wait=10"}).json
+            assert order["status"] == "completed", order
+            times_ms[indexing].append(1000 * (time.perf_counter() - started))
+    for indexing, times in times_ms.items():
+        print(f"purchase {'with' if indexing else 'without'} indexing: median {statistics.median(times):.0f} ms, "
+              f"maximum {max(times):.0f} ms")
 
 
 def main():
@@ -116,7 +131,7 @@ def main():
             stack.enter_context(running(state, port))
             load(state, books[:titles], min(titles, vectors))
         ratio = compare_lists(ports, books[:3000], state)
-        compare_purchases(state)
+        compare_purchases(state, port, books)
     return ratio > RATIO_MAX
 
 

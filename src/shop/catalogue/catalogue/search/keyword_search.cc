@@ -264,6 +264,10 @@ absl::Status KeywordSearch::add_prefix_matches(SearchContext& context, Result& r
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              context.connection.query(prefix_statement()(context.filters),
                                                       std::move(params), context.deadline));
+  // The other lookups ignored the last word as a stop word, but it starts a word of these books.
+  if (!rows.empty() && terms.size() > 1 && terms.back().stop_word)
+    for (ScoredBook& book : result.matches)
+      if (book.match != Match::kAuthor) book.match = Match::kRelated;
   return postgres::read_each(rows, [&](const postgres::Row& row) {
     ScoredBook book{row.text("book_id"), kWordPrefixScore, Match::kWordPrefix};
     // A single word, such as "war", is as likely a topic as the start of a title.

@@ -391,7 +391,8 @@ CREATE INDEX staff_pick_by_change ON catalogue.book (updated_at) WHERE staff_pic
 CREATE INDEX book_by_work ON catalogue.book (work_id) WHERE work_id IS NOT NULL;
 CREATE INDEX book_by_work_key ON catalogue.book USING gin (work_keys) WITH (fastupdate = off);
 -- The order of embedding. The included columns let the indexer count without reading the books.
-CREATE INDEX book_stocked_first ON catalogue.book ((NOT stocked), book_id) INCLUDE (stocked, revision);
+CREATE INDEX book_stocked_first ON catalogue.book ((CASE WHEN stocked THEN '0' ELSE '1' END || book_id COLLATE "C"))
+  INCLUDE (book_id, stocked, revision);
 CREATE INDEX book_by_revision ON catalogue.book (revision);
 -- Search and its filters.
 CREATE INDEX book_by_words ON catalogue.book USING gin (search) WITH (fastupdate = off);
@@ -463,7 +464,8 @@ CREATE VIEW catalogue.published_books AS
   SELECT book_id, isbn13, title, authors, year, language, subjects, description,
          price_minor, currency, initial_stock, revision, plain_subjects, search,
          subtitle, contributor_names, publisher, binding, series, volume, availability, condition,
-         plain_publisher, plain_series, work_id, stocked, on_sale_date
+         plain_publisher, plain_series, work_id, stocked, on_sale_date,
+         CASE WHEN stocked THEN '0' ELSE '1' END || book_id COLLATE "C" AS position
   FROM catalogue.book;
 
 CREATE VIEW catalogue.published_exclusions AS

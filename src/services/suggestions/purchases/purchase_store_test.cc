@@ -512,7 +512,7 @@ TEST_F(Purchases, ReasonsMatchOrdersAndCatalogueForRandomHistories) {
       query.use_history = number(2) == 0;
       const auto found = recommender_->suggest(query, deadline());
       if (!found.ok()) {
-        EXPECT_TRUE(absl::IsUnavailable(found.status())) << found.status();
+        EXPECT_TRUE(absl::IsAborted(found.status())) << found.status();
         continue;
       }
       std::set<std::string> seen;

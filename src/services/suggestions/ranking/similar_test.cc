@@ -64,7 +64,7 @@ TEST(Classification, TopicsAreNormalisedAndOmitBroadSubjects) {
   EXPECT_THAT(
       classify({"FICTION / Science Fiction / General", "science-fiction", "Classics", "C++", "C"})
           .topics,
-      ElementsAre("c", "c+", "science fiction"));
+      ElementsAre("c", "c++", "science fiction"));
 }
 
 TEST(SimilarBooks, EmbeddingIsEvidenceOnlyIfBothBooksHaveDescriptions) {
@@ -138,9 +138,10 @@ TEST(SimilarBooks, LaterVolumesAreOrderedByDistance) {
       0.5);
   candidates[0].bought_with = {{page.id, 9, 0.5}};
   const auto list = rank_similar(page, candidates, 10, kDefaultUnrelatedCosine);
-  ASSERT_EQ(list.size(), 2u);
+  ASSERT_EQ(list.size(), 4u);
   EXPECT_EQ(list[0].book.title, "Surge (Tides, #3)");
   EXPECT_EQ(list[1].book.title, "Gale (Tides, #4)");
+  EXPECT_EQ(list[2].book.title, "Calm (Tides, #5)");
   EXPECT_GE(list[0].score, list[1].score);
 }
 

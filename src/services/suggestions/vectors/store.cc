@@ -32,12 +32,11 @@ constexpr postgres::Statement kPgvector{
 constexpr postgres::Statement kPending{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
     " b.work_id, b.subtitle, b.series, b.volume, b.description, b.revision, "
-    " coalesce(e.text_hash, '') AS stored_hash, b.stocked "
+    " coalesce(e.text_hash, '') AS stored_hash, b.position "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
-    "WHERE (NOT b.stocked, b.book_id) > ($4::boolean, $2) "
-    " AND (e.book_id IS NULL OR e.book_revision <> b.revision) "
-    "ORDER BY NOT b.stocked, b.book_id LIMIT $3"};
+    "WHERE b.position > $2 AND (e.book_id IS NULL OR e.book_revision <> b.revision) "
+    "ORDER BY b.position LIMIT $3"};
 
 constexpr postgres::Statement kSave{
     "INSERT INTO suggestions.book_embedding AS e "
@@ -214,17 +213,14 @@ absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline d
 
 absl::StatusOr<std::vector<Store::Pending>> Store::pending(const std::string& after, size_t limit,
                                                            base::Deadline deadline) {
-  const bool unstocked = after.starts_with('/');  // No book id has this character.
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows,
-      pool_.query(kPending, {model_revision_, after.substr(unstocked ? 1 : 0), limit, unstocked},
-                  deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool_.query(kPending, {model_revision_, after, limit}, deadline));
   std::vector<Pending> result;
   // A damaged book is embedded from its other fields, or else the index would never be complete.
   postgres::read_each(rows, [&](const postgres::Row& row) {
     Pending next{read_book(row), row.int64("revision"), row.text("stored_hash")};
     next.book.description = row.text("description");
-    next.position = (row.boolean("stocked") ? "" : "/") + next.book.id;
+    next.position = row.text("position");
     result.push_back(std::move(next));
   }).IgnoreError();
   return result;

@@ -8,7 +8,8 @@ import { ForYou } from './suggestions';
 import type { Schema } from '../shared/schema';
 
 const HIGHLIGHTS_URL = `/v1/highlights?limit=${SECTION_BOOKS}`;  // routes.json preloads it.
-const LISTS = ['picks', 'bestsellers', 'new_books'] as const;
+// The new books are not last, because the list below starts with the same ones.
+const LISTS = ['picks', 'new_books', 'bestsellers'] as const;
 
 async function readHighlights() {
   const { body } = await apiRequest<Schema<'Highlights'>>(HIGHLIGHTS_URL);

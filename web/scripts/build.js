@@ -19,7 +19,7 @@ const TYPES = {
 };
 const CACHE_IMMUTABLE = 'public, max-age=31536000, immutable';  // File names contain a content hash.
 const ASSETS = '{{base}}/assets/';
-const SERVER_MESSAGE = /^(static|binding|condition|legal|role)\./;
+const SERVER_MESSAGE = /^(static|binding|book|condition|legal|role|supplier_availability)\./;
 
 const read = (path) => readFileSync(join(WEB, path), 'utf8');
 

@@ -69,14 +69,31 @@ std::string join_facts(std::vector<std::string> facts) {
   return absl::StrJoin(facts, " · ");
 }
 
+// Returns a value after its label, or an empty string if the value is empty.
+std::string labelled_fact(const PageSettings& settings, const std::string& key,
+                          const std::string& value) {
+  return value.empty() ? "" : settings.message(key) + " " + value;
+}
+
+// States why a book cannot be bought, as web/shop/components.tsx does.
+std::string stock_text(const PageSettings& settings, const catalogue::Book& book,
+                       int64_t available) {
+  using enum catalogue::Availability;
+  if (!book.on_sale_date.empty())
+    return labelled_fact(settings, "static.on_sale_from", book.on_sale_date);
+  if (available > 0) return settings.message("static.in_stock");
+  if (book.condition != catalogue::Condition::kNew || book.availability == kUnknown)
+    return settings.message("static.sold_out");
+  if (book.availability == kAvailable) return settings.message("book.not_in_stock");
+  return enum_message(settings, "supplier_availability", book.availability);
+}
+
 std::string offer_text(const PageSettings& settings, const catalogue::Book& book,
                        std::optional<int64_t> available) {
   const bool used = book.condition != catalogue::Condition::kNew;
   return join_facts({money::format_money(book.price),
                      used ? enum_message(settings, "condition", book.condition) : "",
-                     available && book.on_sale_date.empty()
-                         ? settings.message(*available > 0 ? "static.in_stock" : "static.sold_out")
-                         : ""});
+                     available ? stock_text(settings, book, *available) : ""});
 }
 
 std::string book_content(const PageSettings& settings, const catalogue::Book& book,
@@ -93,11 +110,14 @@ std::string book_content(const PageSettings& settings, const catalogue::Book& bo
   }
   const std::vector<std::string> paragraphs = absl::StrSplit(book.description, '\n');
   for (const std::string& paragraph : paragraphs) html += text_element("p", paragraph);
+  const std::string pages = book.page_count ? std::to_string(*book.page_count) : "";
   return html + text_element("p", offer_text(settings, book, available)) +
          text_element("p", book.condition_note) +
          text_element(
              "p", join_facts({enum_message(settings, "binding", book.binding),
-                              book.publication_date, book.isbn13 ? "ISBN " + *book.isbn13 : ""})) +
+                              labelled_fact(settings, "book.edition", book.edition),
+                              labelled_fact(settings, "book.pages", pages), book.publication_date,
+                              book.isbn13 ? "ISBN " + *book.isbn13 : ""})) +
          filter_links(settings, "series", {book.series}) +
          filter_links(settings, "publisher", {book.publisher}) +
          filter_links(settings, "subject", book.subjects);

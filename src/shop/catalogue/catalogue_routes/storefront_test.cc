@@ -254,6 +254,23 @@ TEST_F(StorefrontTest, PagesShowTheLogoColourAndIntroduction) {
   EXPECT_EQ(shop.at("introduction").at("de"), "Hallo");
 }
 
+TEST(BookHtml, StatesThePagesAndWhyTheBookCannotBeBought) {
+  const catalogue_routes::Messages messages = {
+      {"book.pages", "Pages"},
+      {"static.on_sale_from", "From"},
+      {"supplier_availability.out_of_print", "Out of print"}};
+  const shop::Appearance appearance;
+  const catalogue_routes::PageSettings settings{{}, "en", messages, appearance};
+  catalogue::Book book;
+  book.price = {"EUR", 100};
+  book.page_count = 320;
+  book.availability = catalogue::Availability::kOutOfPrint;
+  for (const char* part : {"Pages 320", "Out of print"})
+    EXPECT_THAT(book_html(settings, book, 0).content_html, HasSubstr(part));
+  book.on_sale_date = "2099-03-01";
+  EXPECT_THAT(book_html(settings, book, 0).content_html, HasSubstr("From 2099-03-01"));
+}
+
 TEST(ColourStyle, TextHasTheColourWithMoreContrast) {
   for (const uint32_t dark : {0x000000u, 0x0000ffu, 0x757575u})
     EXPECT_THAT(catalogue_routes::colour_style(dark), HasSubstr("--on-brand:#fff"));

@@ -17,6 +17,7 @@ void set_offer_members(json::Object& object, const catalogue::Book& book) {
   set_unless_empty(object, "binding", name_of(book.binding));
   set_unless_empty(object, "condition", name_of(book.condition));
   set_unless_empty(object, "condition_note", book.condition_note);
+  set_unless_empty(object, "supplier_availability", name_of(book.availability));
   object["price"] = json::encode(book.price);
 }
 
@@ -66,7 +67,6 @@ json::Object book_fields_json(const catalogue::Book& book) {
   set_unless_empty(object, "edition", book.edition);
   if (book.page_count) object["page_count"] = *book.page_count;
   set_unless_empty(object, "publication_date", book.publication_date);
-  set_unless_empty(object, "supplier_availability", name_of(book.availability));
   if (!book.barcodes.empty()) object["barcodes"] = json::encode(book.barcodes);
   set_offer_members(object, book);
   return object;

@@ -115,6 +115,8 @@ http::Response page_response(const api::Call& call, const catalogue::BrowseReque
 using KeywordResult = absl::StatusOr<catalogue::KeywordSearch::Result>;
 using SemanticResult = absl::StatusOr<contracts::suggestions::SearchReply>;
 
+constexpr int64_t kFewMatchesMax =
+    400;  // Sorting these costs less than scanning an index for them.
 constexpr size_t kNearMissesMax = 5;
 constexpr base::DurationMs kSemanticTimeoutMs =
     500;  // After this, only the keyword results are used.
@@ -241,14 +243,14 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     position_.semantic = lists.semantic.has_value();
     const bool degraded = semantic_wanted_ && !(lists.semantic && lists.semantic_complete);
     if (degraded) page.degraded->push_back("semantic");
+    const auto near_miss_ids = catalogue::near_misses(lists, kNearMissesMax);
     const auto offers = catalogue::rank_results(request_.mode, lists);
     BOOKSTORE_ASSIGN_OR_RETURN(const auto ranked, arrange(offers, lists, page));
-    if (is_first_page(request_)) page.counts = count(offers);
+    if (is_first_page(request_)) page.counts = count(std::move(lists));
     if (page.counts) page.counts->total = std::ssize(ranked);
     BOOKSTORE_RETURN_IF_ERROR(read_page(ranked, page));
     if (ranked.empty()) {
-      BOOKSTORE_ASSIGN_OR_RETURN(page.near_misses,
-                                 read_books(catalogue::near_misses(lists, kNearMissesMax)));
+      BOOKSTORE_ASSIGN_OR_RETURN(page.near_misses, read_books(near_miss_ids));
     }
     return page_response(*call_, request_, page, deadline_);
   }
@@ -273,12 +275,17 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return ids;
   }
 
-  // Counts the filter values among the results of the unfiltered search.
-  std::optional<catalogue::FacetCounts> count(std::vector<std::string> offers) {
+  // Counts the filter values among the matches of the unfiltered search, or else its related books.
+  std::optional<catalogue::FacetCounts> count(catalogue::SearchLists lists) {
     if (unfiltered_requested_) {
       if (!unfiltered_.keyword->ok()) return std::nullopt;
-      offers = catalogue::rank_results(request_.mode, lists_of(std::move(unfiltered_)));
+      lists = lists_of(std::move(unfiltered_));
     }
+    std::vector<std::string> offers = catalogue::rank_results(request_.mode, lists);
+    const auto is_related = [&](const std::string& id) {
+      return match_of(lists, id) == catalogue::Match::kRelated;
+    };
+    if (!std::ranges::all_of(offers, is_related)) std::erase_if(offers, is_related);
     return counts_or_none(services_.facet_counter.count_among(offers, request_.filters, deadline_));
   }
 
@@ -378,8 +385,7 @@ api::Result browse_books(const Services& services, api::Call& call,
                          const catalogue::BrowseRequest& request) {
   const auto deadline = call.deadline();
   auto counts = counts_or_none(services.facet_counter.count(request.filters, deadline));
-  const bool few_match =
-      request.filters.any() && counts && counts->total <= catalogue::FacetCounter::kExactMax;
+  const bool few_match = request.filters.any() && counts && counts->total <= kFewMatchesMax;
   auto page = catalogue::list_books(call.pool(), request, deadline, few_match);
   if (absl::IsInvalidArgument(page.status())) return api::invalid_cursor();
   BOOKSTORE_RETURN_IF_ERROR(page.status());

@@ -22,13 +22,14 @@ constexpr double kSampleBytes = 4 << 20, kSampledTableBytesMin = 16 << 20;
 constexpr postgres::Statement kTableBytes{"SELECT pg_relation_size('catalogue.book') AS bytes"};
 
 // Counts the values of all facets in one scan of the books that `selection` leaves. With $1, the
-// offers of a work count once. The price limits are the same for every currency.
+// offers of a work count once. $2: the filters require availability. The price limits are the same
+// for every currency.
 FilteredStatement tally_statement(const char* selection, int first_parameter) {
   const std::string sql = absl::StrCat(R"(
     WITH found AS MATERIALIZED (
       SELECT CASE WHEN $1::boolean THEN work_id END AS work, language, subjects, binding,
         CASE condition WHEN 'new' THEN 'new' ELSE 'used' END AS condition, price_minor,
-        AVAILABLE AS available
+        $2::boolean OR AVAILABLE AS available
       FROM catalogue.book b )",
                                        selection, R"( FILTERS),
     by_work (facet, value, work, offers) AS (
@@ -74,22 +75,24 @@ absl::StatusOr<FacetCounts> read_tally(const absl::StatusOr<postgres::Result>& r
 
 absl::StatusOr<FacetCounts> exact_tally(postgres::Pool& pool, const Filters& filters,
                                         base::Deadline deadline) {
-  static const FilteredStatement statement = tally_statement("WHERE true", 2);
-  return read_tally(statement.run_with_custom_plan(pool, filters, {filters.by_work}, deadline));
+  static const FilteredStatement statement = tally_statement("WHERE true", 3);
+  return read_tally(
+      statement.run_with_custom_plan(pool, filters, {filters.by_work, filters.in_stock}, deadline));
 }
 
 // Reads a sample of fixed size, and all matching books only if the sample shows that they are few.
 absl::StatusOr<FacetCounts> bounded_tally(postgres::Pool& pool, const Filters& filters,
                                           base::Deadline deadline) {
   static const FilteredStatement sample =
-      tally_statement("TABLESAMPLE SYSTEM ($2::float8) REPEATABLE (1) WHERE true", 3);
+      tally_statement("TABLESAMPLE SYSTEM ($3::float8) REPEATABLE (1) WHERE true", 4);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto bytes,
                              postgres::one<double>(pool.query(kTableBytes, {}, deadline)));
   if (bytes >= kSampledTableBytesMin) {
     const double scale = bytes / kSampleBytes;
-    auto estimate = read_tally(
-        sample.run_with_custom_plan(pool, filters, {filters.by_work, 100 / scale}, deadline),
-        scale);
+    auto estimate =
+        read_tally(sample.run_with_custom_plan(
+                       pool, filters, {filters.by_work, filters.in_stock, 100 / scale}, deadline),
+                   scale);
     if (!estimate.ok() || estimate->total > FacetCounter::kExactMax) return estimate;
   }
   return exact_tally(pool, filters, deadline);
@@ -170,10 +173,10 @@ absl::StatusOr<FacetCounts> FacetCounter::count_among(const std::vector<std::str
                                                       const Filters& filters,
                                                       base::Deadline deadline) {
   static const FilteredStatement statement =
-      tally_statement("WHERE b.book_id = ANY($2::text[])", 3);
+      tally_statement("WHERE b.book_id = ANY($3::text[])", 4);
   return combine_tallies(filters, [&](const Filters& some) {
-    return read_tally(
-        statement.run_with_custom_plan(pool_, some, {some.by_work, book_ids}, deadline));
+    return read_tally(statement.run_with_custom_plan(
+        pool_, some, {some.by_work, some.in_stock, book_ids}, deadline));
   });
 }
 

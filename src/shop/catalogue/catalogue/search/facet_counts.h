@@ -37,7 +37,7 @@ class FacetCounter : public std::enable_shared_from_this<FacetCounter> {
  public:
   static constexpr int kValuesMax = 50;
   // Up to about this many matches are counted exactly, however large the catalogue is.
-  static constexpr int64_t kExactMax = 1'500;
+  static constexpr int64_t kExactMax = 1'000;
 
   // `threads` runs background refreshes and must be stopped before `pool` is destroyed.
   FacetCounter(postgres::Pool& pool, base::WorkerPool& threads) : pool_(pool), threads_(threads) {}

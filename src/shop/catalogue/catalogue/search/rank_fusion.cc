@@ -44,15 +44,6 @@ double top_similarity(const ModelHits& model) {
   return model.hits.empty() ? 0 : model.hits[0].score;
 }
 
-Match match_of(const SearchLists& lists, const std::string& id) {
-  const auto& exact = lists.exact_matches;
-  if (const auto place = static_cast<size_t>(std::ranges::find(exact, id) - exact.begin());
-      place < exact.size())
-    return place < lists.identified ? Match::kIdentifier : Match::kSeries;
-  const auto found = std::ranges::find(lists.keyword, id, &ScoredBook::id);
-  return found == lists.keyword.end() ? Match::kRelated : found->match;
-}
-
 // Between terms in the title and terms elsewhere, the score decides.
 std::vector<std::string> in_match_order(const SearchLists& lists, std::vector<std::string> ranked) {
   std::ranges::stable_sort(ranked, std::greater(), [&](const std::string& id) {
@@ -73,6 +64,15 @@ void sort_within(std::vector<Hit>& hits, Group group, Key key) {
 }
 
 }  // namespace
+
+Match match_of(const SearchLists& lists, const std::string& id) {
+  const auto& exact = lists.exact_matches;
+  if (const auto place = static_cast<size_t>(std::ranges::find(exact, id) - exact.begin());
+      place < exact.size())
+    return place < lists.identified ? Match::kIdentifier : Match::kSeries;
+  const auto found = std::ranges::find(lists.keyword, id, &ScoredBook::id);
+  return found == lists.keyword.end() ? Match::kRelated : found->match;
+}
 
 void set_semantic_hits(SearchLists& lists, ModelHits default_model,
                        std::optional<ModelHits> multilingual_model) {

@@ -86,6 +86,8 @@ struct SearchLists {
   size_t identified = 0;  // The leading `exact_matches` that were found by id or number.
 };
 
+Match match_of(const SearchLists& lists, const std::string& id);
+
 // The semantic hits of one model, best first.
 struct ModelHits {
   std::vector<ScoredBook> hits;

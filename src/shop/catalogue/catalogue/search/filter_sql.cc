@@ -60,14 +60,8 @@ std::vector<FilterClause> clauses_of(const Filters& filters) {
     clauses.push_back({available_sql("%")});
   else if (filters.by_work)
     clauses.push_back({"(%.condition = 'new' OR " + available_sql("%") + ")"});
-  if (!filters.phrases.empty()) {
-    clauses.push_back(
-        {"%.search @@ (ONCE catalogue.phrase_query(?::text[])) AND catalogue.has_phrases("
-         "ARRAY[%.title || ' ' || %.subtitle, %.series, %.publisher] || %.other_titles || "
-         "%.authors || %.contributor_names || %.subjects || %.description || %.condition_note, "
-         "(ONCE catalogue.plain_each(?::text[])))",
-         filters.phrases});
-  }
+  if (!filters.phrases.empty())
+    clauses.push_back({"%.search @@ (ONCE catalogue.phrase_query(?::text[]))", filters.phrases});
   return clauses;
 }
 

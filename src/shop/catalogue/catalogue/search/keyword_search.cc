@@ -132,6 +132,27 @@ const FilteredStatement& series_statement() {
   return statement;
 }
 
+constexpr postgres::Statement kBooksWithPhrases{
+    "SELECT book_id FROM catalogue.book WHERE book_id = ANY($1::text[]) AND catalogue.has_phrases("
+    " ARRAY[title || ' ' || subtitle, series, publisher] || other_titles || authors || "
+    " contributor_names || subjects || description || condition_note, "
+    " (SELECT catalogue.plain_each($2::text[])))"};
+
+// The index only approximates a phrase. The exact check is too costly for more than the results.
+absl::StatusOr<KeywordSearch::Result> keep_phrases(postgres::Pool& pool,
+                                                   KeywordSearch::Result result,
+                                                   const std::vector<std::string>& phrases,
+                                                   base::Deadline deadline) {
+  std::vector<std::string> ids = result.exact_matches;
+  for (const ScoredBook& book : result.matches) ids.push_back(book.id);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      ids, postgres::all<std::string>(pool.query(kBooksWithPhrases, {ids, phrases}, deadline)));
+  const auto lacks_phrase = [&](const std::string& id) { return std::ranges::count(ids, id) == 0; };
+  if (result.identified == 0) std::erase_if(result.exact_matches, lacks_phrase);
+  std::erase_if(result.matches, [&](const ScoredBook& book) { return lacks_phrase(book.id); });
+  return result;
+}
+
 // Returns the rest of a query that starts or ends with "used", and otherwise "".
 std::string without_used(const std::string& query) {
   for (const std::string word : {"used", "gebraucht"}) {
@@ -337,7 +358,9 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search(const std::string& q
                                                             base::Deadline deadline) {
   filters.phrases = quoted_phrases(query);
   auto result = search_once(query, filters, deadline);
-  if (!result.ok() || !filters.phrases.empty()) return result;
+  if (!result.ok()) return result;
+  if (!filters.phrases.empty())
+    return keep_phrases(pool_, *std::move(result), filters.phrases, deadline);
   // The next two retries count only if they identify books by number or series.
   if (const std::string apart = with_volume_apart(query);
       !apart.empty() && result->known_term_share < 1) {

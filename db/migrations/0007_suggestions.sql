@@ -150,13 +150,17 @@ CREATE TABLE suggestions.ranking_weights (
   stored_at timestamptz NOT NULL DEFAULT now() CHECK (isfinite(stored_at))
 );
 
--- The stock of the books that may be suggested. NOT IN is planned as one hash lookup per row, and
--- unlike an anti-join it adds no join to the queries that use this view.
-CREATE VIEW suggestions.suggestible_stock AS
-  SELECT book_id, free FROM inventory.published_stock
-  WHERE book_id NOT IN (SELECT book_id FROM catalogue.published_exclusions)
+-- Returns the stock of a book, or no row if it may not be suggested. The function is inlined, and
+-- NOT IN is one hash lookup. OFFSET 0 rules out a join that reads the stock of the whole catalogue.
+CREATE FUNCTION suggestions.suggestible_stock(id text) RETURNS TABLE (free bigint)
+LANGUAGE sql STABLE AS $$
+  SELECT free FROM inventory.published_stock
+  WHERE book_id = id AND free > 0
+    AND book_id NOT IN (SELECT book_id FROM catalogue.published_exclusions)
     AND book_id NOT IN (SELECT book_id FROM catalogue.published_books
-                        WHERE stocked AND on_sale_date > (SELECT catalogue.today()));
+                        WHERE stocked AND on_sale_date > (SELECT catalogue.today()))
+  OFFSET 0
+$$;
 
 -- For the orchestrator's search and bestsellers. A higher demand means more recent buyers.
 CREATE VIEW suggestions.published_demand AS

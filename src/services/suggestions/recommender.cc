@@ -35,7 +35,7 @@ constexpr postgres::Statement kBySubjects{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
     " b.work_id, b.subtitle, b.series, b.volume, s.free "
     "FROM (SELECT * FROM matching WHERE book_id <> ALL($2::text[]) LIMIT $3) b "
-    "JOIN suggestions.suggestible_stock s USING (book_id) WHERE s.free > 0 "
+    "CROSS JOIN suggestions.suggestible_stock(b.book_id) s "
     "ORDER BY (SELECT count(*) FROM unnest(b.subjects) subject WHERE subject = ANY($1::text[])) "
     " DESC, cardinality(b.subjects), b.book_id LIMIT $4"};
 

@@ -128,8 +128,8 @@ constexpr Statement kBoughtWith{
     " SELECT neighbour_id, buyers, score FROM suggestions.neighbour "
     " WHERE book_id = anchor.book_id ORDER BY score DESC, neighbour_id LIMIT $3) n "
     "JOIN catalogue.published_books b ON b.book_id = n.neighbour_id "
-    "JOIN suggestions.suggestible_stock s ON s.book_id = n.neighbour_id "
-    "WHERE s.free > 0 AND n.neighbour_id <> ALL($2::text[]) ORDER BY b.book_id, anchor.book_id"};
+    "CROSS JOIN suggestions.suggestible_stock(n.neighbour_id) s "
+    "WHERE n.neighbour_id <> ALL($2::text[]) ORDER BY b.book_id, anchor.book_id"};
 
 // $3 is the minimum number of buyers for sales to count. The sales columns are null below it.
 constexpr Statement kByAuthors{
@@ -140,9 +140,9 @@ constexpr Statement kByAuthors{
     " c.work_id, c.subtitle, c.series, c.volume, s.free, p.buyers, p.short_demand, "
     "  p.demand, p.long_demand "
     " FROM catalogue.published_books c "
-    " JOIN suggestions.suggestible_stock s ON s.book_id = c.book_id "
+    " CROSS JOIN suggestions.suggestible_stock(c.book_id) s "
     " LEFT JOIN suggestions.book_buyers p ON p.book_id = c.book_id AND p.buyers >= $3 "
-    " WHERE c.authors @> ARRAY[author.name] AND s.free > 0 AND c.book_id <> ALL($2::text[]) "
+    " WHERE c.authors @> ARRAY[author.name] AND c.book_id <> ALL($2::text[]) "
     " ORDER BY p.demand DESC NULLS LAST, c.book_id LIMIT $4) b"};
 
 constexpr Statement kTrending{
@@ -150,8 +150,8 @@ constexpr Statement kTrending{
     " b.work_id, b.subtitle, b.series, b.volume, s.free, p.buyers, p.short_demand, p.demand, "
     " p.long_demand "
     "FROM suggestions.book_buyers p JOIN catalogue.published_books b USING (book_id) "
-    "JOIN suggestions.suggestible_stock s USING (book_id) "
-    "WHERE p.buyers >= $2 AND s.free > 0 AND p.book_id <> ALL($1::text[]) "
+    "CROSS JOIN suggestions.suggestible_stock(p.book_id) s "
+    "WHERE p.buyers >= $2 AND p.book_id <> ALL($1::text[]) "
     "ORDER BY p.demand DESC, p.book_id LIMIT $3"};
 
 constexpr Statement kSalesOfBooks{
@@ -159,8 +159,7 @@ constexpr Statement kSalesOfBooks{
     "WHERE book_id = ANY($1::text[]) AND buyers >= $2"};
 
 constexpr Statement kSellable{
-    "SELECT book_id FROM suggestions.suggestible_stock "
-    "WHERE book_id = ANY($1::text[]) AND free > 0"};
+    "SELECT book_id FROM unnest($1::text[]) book_id, suggestions.suggestible_stock(book_id)"};
 
 Sales sales_of_row(const postgres::Row& row, double week) {
   if (row.is_null("buyers")) return {};

@@ -122,34 +122,31 @@ constexpr postgres::Statement kAnchors{
 
 // Finds each anchor's nearest neighbours, then computes the similarity of every neighbour to every
 // anchor. The revision is a literal, so that the planner can use that model's partial index. <#> is
-// the negative inner product.
+// the negative inner product. OFFSET 0 makes each lookup use the whole key.
 std::string neighbour_sql(const std::string& model_revision, const char* distance) {
   check_revision(model_revision);
-  const std::string revision = absl::StrCat("'", model_revision, "'");
+  const std::string vectors =
+      absl::StrCat("(SELECT * FROM suggestions.book_embedding e WHERE e.model_revision = '",
+                   model_revision, "'");
   return absl::StrCat(
-      "WITH anchor AS MATERIALIZED ("
-      " SELECT book_id, embedding FROM suggestions.book_embedding "
-      " WHERE model_revision = ",
-      revision,
-      " AND book_id = ANY($1::text[]) ORDER BY book_id), "
+      "WITH anchor AS MATERIALIZED (SELECT book_id, embedding FROM unnest($1::text[]) id, LATERAL ",
+      vectors,
+      " AND book_id = id OFFSET 0) e ORDER BY book_id), "
       "near AS MATERIALIZED ("
-      " SELECT DISTINCT n.book_id FROM anchor a CROSS JOIN LATERAL ("
-      "  SELECT e.book_id FROM suggestions.book_embedding e "
-      "  JOIN suggestions.suggestible_stock s ON s.book_id = e.book_id "
-      "  WHERE e.model_revision = ",
-      revision, " AND s.free > 0 AND e.book_id <> ALL($2::text[]) ORDER BY ", distance,
-      " LIMIT $3) n) "
+      " SELECT DISTINCT n.book_id, n.free FROM anchor a CROSS JOIN LATERAL ("
+      "  SELECT e.book_id, s.free FROM ",
+      vectors, " AND e.book_id <> ALL($2::text[]) ORDER BY ", distance,
+      " OFFSET 0) e CROSS JOIN suggestions.suggestible_stock(e.book_id) s LIMIT $3) n) "
       "SELECT b.book_id, b.title, b.authors, b.subjects, "
-      " b.work_id, b.subtitle, b.series, b.volume, s.free, "
+      " b.work_id, b.subtitle, b.series, b.volume, near.free, "
       " octet_length(b.description) AS description_bytes, "
       // Both arrays are in the order of the materialised rows.
       " ARRAY(SELECT book_id FROM anchor) AS anchor_ids, "
       " ARRAY(SELECT -(e.embedding <#> a.embedding) FROM anchor a) AS similarities "
-      "FROM near JOIN suggestions.book_embedding e "
-      " ON e.book_id = near.book_id AND e.model_revision = ",
-      revision,
-      " JOIN catalogue.published_books b ON b.book_id = near.book_id "
-      "JOIN inventory.published_stock s ON s.book_id = near.book_id "
+      "FROM near, LATERAL ",
+      vectors,
+      " AND book_id = near.book_id OFFSET 0) e, "
+      " LATERAL (SELECT * FROM catalogue.published_books WHERE book_id = near.book_id OFFSET 0) b "
       "ORDER BY b.book_id");
 }
 

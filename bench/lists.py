@@ -99,7 +99,7 @@ def compare_lists(ports, books, large_state):
 def compare_purchases(state, port, books):
     """Prints the time from the checkout to the completed order. Each purchase is of another book, by another buyer."""
     shop, times_ms = types.SimpleNamespace(port=port), {False: [], True: []}
-    stocked = enumerate(book["id"] for book in books if int(book["stock"]))
+    stocked = enumerate(book["id"] for book in books if int(book["stock"]) > 9)
     for indexing in (False, True) * 3:
         pause_indexing(state)
         if indexing:
@@ -108,6 +108,7 @@ def compare_purchases(state, port, books):
         for number, book in itertools.islice(stocked, 20):
             started = time.perf_counter()
             accepted = checkout(shop, checkout_body(book=book), client=f"10.{number}.0.1")
+            assert accepted.status == 202, accepted.text
             order = request(shop, "GET", accepted.headers["Location"], headers={"Prefer": "wait=10"}).json
             assert order["status"] == "completed", order
             times_ms[indexing].append(1000 * (time.perf_counter() - started))

@@ -81,7 +81,7 @@ GRANT EXECUTE ON FUNCTION executor.close_checkout TO :"payment";
 
 -- Suggestions.
 GRANT USAGE ON SCHEMA suggestions, catalogue, orders, inventory TO :"suggestions";
-GRANT SELECT ON catalogue.published_today TO :"suggestions";
+GRANT SELECT ON catalogue.published_today, catalogue.published_exclusions TO :"suggestions";
 GRANT EXECUTE ON FUNCTION suggestions.drop_vector_index, suggestions.create_vector_index
   TO :"suggestions";
 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA suggestions TO :"suggestions";

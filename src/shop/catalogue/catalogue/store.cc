@@ -175,6 +175,12 @@ std::vector<postgres::Param> upsert_params(std::span<const Book> books) {
   return params;
 }
 
+constexpr postgres::Statement kRemoveBooks{
+    "WITH deleted AS (DELETE FROM catalogue.book WHERE book_id = ANY($1::text[]) "
+    " RETURNING book_id, work_id), "
+    "covers AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM deleted)) "
+    "SELECT coalesce(work_id, '') AS work_id FROM deleted"};
+
 constexpr postgres::Statement kRefreshVocabulary{"SELECT catalogue.refresh_vocabulary()"};
 
 constexpr postgres::Statement kBumpRevision{
@@ -231,7 +237,7 @@ constexpr postgres::Statement kSetWorks{
     "'') "
     "WHERE book_id = ANY($1::text[])"};
 
-// Joins and splits the works that a change of these books affects.
+// Joins and splits the works that a change of these books affects. Also accepts work ids.
 absl::Status regroup_works(postgres::Transaction& transaction,
                            const std::vector<std::string>& book_ids) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kAffectedBooks, {book_ids}));
@@ -335,6 +341,18 @@ absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kNotify, {std::to_string(revision_max)}).status());
   }
   return report;
+}
+
+absl::StatusOr<int64_t> Store::remove(postgres::Transaction& transaction,
+                                      const std::vector<std::string>& book_ids) {
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      auto works, postgres::all<std::string>(transaction.query(kRemoveBooks, {book_ids})));
+  const int64_t removed = std::ssize(works);
+  std::erase(works, "");
+  BOOKSTORE_RETURN_IF_ERROR(regroup_works(transaction, works));
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kNotify, {""}).status());
+  return removed;
 }
 
 absl::Status Store::bump_revision(postgres::Transaction& transaction, const std::string& book_id) {

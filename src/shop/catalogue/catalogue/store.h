@@ -82,6 +82,10 @@ class Store {
   // Like the overload above, but runs in its own transaction.
   absl::StatusOr<UpsertReport> upsert(std::span<const Book> books, base::Deadline deadline);
 
+  // Deletes books and their covers, and returns how many existed. Their stock and orders remain.
+  static absl::StatusOr<int64_t> remove(postgres::Transaction& transaction,
+                                        const std::vector<std::string>& book_ids);
+
   // Assigns a new revision to a book in the caller's transaction. Call it when data that is served
   // with the book but stored elsewhere, such as its cover, has changed. Ignores an unknown id.
   static absl::Status bump_revision(postgres::Transaction& transaction, const std::string& book_id);

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "catalogue/import/import.h"
 #include "catalogue/lists.h"
 #include "gtest/gtest.h"
 #include "postgres/listener.h"
@@ -246,6 +247,9 @@ TEST_F(CatalogueStore, WritesJoinAndSplitWorks) {
   link.other_titles = {"Reefs"};
   upsert({link});
   EXPECT_EQ(work("a") + work("b") + work("c"), "aaa");
+  ASSERT_TRUE(remove_book("a", database().pool(), deadline()).ok());
+  EXPECT_EQ(work("b") + work("c"), "");
+  upsert({link});
   upsert({book("a", "Charts")});
   EXPECT_EQ(work("a") + work("b") + work("c"), "");
 }

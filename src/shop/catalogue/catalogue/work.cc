@@ -45,6 +45,14 @@ constexpr std::array<std::string_view, 12> kVolumes = {
 constexpr std::array<std::string_view, 10> kDescriptionStarts = {"a",  "an",  "ein", "eine", "how",
                                                                  "un", "una", "une", "what", "why"};
 constexpr size_t kDescriptionWordsMin = 4;
+constexpr std::array<std::string_view, 6> kCompanions = {"coloring", "colouring", "companion",
+                                                         "graphic",  "journal",   "workbook"};
+// In brackets, these name a series. Other words there may distinguish books, as "(Workbook)" does.
+constexpr std::array<std::string_view, 8> kSeriesWords = {
+    "books", "classics", "editions", "library", "penguin", "reihe", "series", "trilogy"};
+constexpr std::array<std::string_view, 12> kOrdinalWords = {
+    "first",   "second", "third", "fourth", "fifth",    "sixth",
+    "seventh", "eighth", "ninth", "tenth",  "eleventh", "twelfth"};
 constexpr std::array<std::string_view, 5> kNameSuffixes = {"jr", "sr", "ii", "iii", "phd"};
 constexpr std::array<absl::string_view, 7> kPlaceholderNames = {
     "anonymous", "unknown", "unknown author", "various", "various authors", "anon", "n/a"};
@@ -67,7 +75,7 @@ bool is_ordinal(const std::string& word) {
 }
 
 bool is_edition_modifier(const std::string& word) {
-  return is_one_of(kEditionModifiers, word) || is_ordinal(word);
+  return is_one_of(kEditionModifiers, word) || is_ordinal(word) || is_one_of(kOrdinalWords, word);
 }
 
 bool has_volume_marker(const Words& words) {
@@ -152,8 +160,9 @@ size_t find_subtitle(std::u32string_view text) {
 }
 
 // Removes bracketed text such as "(The Expanse, #2)" and "(Penguin Classics)". Keeps the contents
-// if they start with a volume word or number, as in "(Volume 2)".
-std::u32string without_brackets(std::u32string text) {
+// if they start with a volume word or number, as in "(Volume 2)". Adds those that name no series or
+// edition to `qualifiers`.
+std::u32string without_brackets(std::u32string text, Words& qualifiers) {
   for (;;) {
     const size_t open = text.find_first_of(U"([");
     const size_t close = text.find_first_of(U")]", open);
@@ -161,6 +170,10 @@ std::u32string without_brackets(std::u32string text) {
     const std::u32string inside = text.substr(open + 1, close - open - 1);
     const Words words = split_words(inside);
     const bool volume = !words.empty() && has_volume_marker({words.front()});
+    if (!volume && std::ranges::none_of(words, [](const std::string& word) {
+          return begins_with_digit(word) || is_edition_word(word) || is_one_of(kSeriesWords, word);
+        }))
+      qualifiers.insert(qualifiers.end(), words.begin(), words.end());
     text.replace(open, close - open + 1, volume ? U" " + inside : U"");
   }
 }
@@ -247,6 +260,7 @@ void link_by_subtitle(const std::vector<WorkName>& names, WorkSets& works) {
   const bool describes =
       subtitle.size() >= kDescriptionWordsMin || is_one_of(kDescriptionStarts, subtitle[0]);
   if (!has_volume_marker(subtitle) &&
+      std::ranges::find_first_of(subtitle, kCompanions) == subtitle.end() &&
       (describes || std::ranges::any_of(names, &WorkName::is_other_title)))
     works.union_set(books.begin()->second, book);
 }
@@ -268,7 +282,10 @@ bool is_placeholder_author(std::string_view name) {
 }
 
 ParsedTitle parse_title(std::string_view title, std::string_view subtitle) {
-  const std::u32string text = without_brackets(fold(title));
+  Words qualifiers;
+  std::u32string text = without_brackets(fold(title), qualifiers);
+  for (const std::u32string_view suffix : {U", the", U". roman"})
+    if (text.ends_with(suffix)) text.resize(text.size() - suffix.size());
   const size_t end = find_subtitle(text);
   const Words whole = split_words(text.substr(0, end));
   ParsedTitle parsed{whole, "", split_words(text.substr(end))};
@@ -282,6 +299,8 @@ ParsedTitle parse_title(std::string_view title, std::string_view subtitle) {
   if (!parsed.subtitle.empty() && parsed.subtitle[0] == "or" && !has_volume_marker(parsed.subtitle))
     parsed.subtitle.clear();
   drop_edition(parsed.subtitle);
+  drop_edition(qualifiers);
+  parsed.subtitle.insert(parsed.subtitle.end(), qualifiers.begin(), qualifiers.end());
   return parsed;
 }
 

@@ -27,7 +27,8 @@ struct ParsedTitle {
   std::vector<std::string> title;
   // `title` in a form that is equal for more editions, such as "1984" and "Nineteen Eighty-Four".
   std::string key;
-  // Words after ':', ';' or a dash, or else those of the subtitle field, without the edition.
+  // Words after ':', ';' or a dash, or else those of the subtitle field, and then those in
+  // brackets. Without edition and series.
   std::vector<std::string> subtitle;
 };
 

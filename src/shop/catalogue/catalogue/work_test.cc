@@ -23,14 +23,16 @@ std::string works_of(std::vector<Book> books) {
 TEST(Work, EditionsShareWork) {
   for (const char* title :
        {"Tides", "The Tides: A Novel", "TIDES (Deluxe Hardcover)", "Tides (Sea, #2)",
-        "Tides; or, The Return", "The Annotated Tides", "Tides: A Short History"})
+        "Tides; or, The Return", "The Annotated Tides", "Tides, The", "Tides. Roman",
+        "Tides, Ninth Edition", "Tides (Penguin Classics)", "Tides: A Short History"})
     EXPECT_EQ(works_of({{.title = "Tides", .authors = {"Lind, M."}}, {.title = title}}), "aa")
         << title;
 }
 
 TEST(Work, SequelsSetsAndOtherAuthorsStayApart) {
-  for (const char* title : {"Tides 2", "Tides: Dog Days", "Tides (Sea, #1-3)",
-                            "The Essential Tides", "Tides: Volume 2"})
+  for (const char* title :
+       {"Tides 2", "Tides (Workbook)", "Tides (Zweiter Teil)", "Tides: A Guided Journal",
+        "Tides: Dog Days", "Tides (Sea, #1-3)", "The Essential Tides", "Tides: Volume 2"})
     EXPECT_EQ(works_of({{.title = "Tides"}, {.title = title}}), "--") << title;
   EXPECT_EQ(works_of({{.title = "Learn C"}, {.title = "Learn C++"}, {.title = "Learn C#"}}), "---");
   EXPECT_EQ(works_of({{.title = "Poems"}, {.title = "Poems", .authors = {"Ivo Lind"}}}), "--");

@@ -176,6 +176,20 @@ TEST_F(CatalogueFiles, EditSurvivesFeedsUntilItIsReleased) {
   EXPECT_THAT(exported(), testing::ContainsRegex("Our own,.*hardcover,.*20.00,.*,subtitle,0"));
 }
 
+TEST_F(CatalogueFiles, OldExportDoesNotLiftEmbargo) {
+  load("id,title,price\na,Kites,9\n");
+  const std::string old = exported();
+  load("id,Street date\na,2150-04-03\n");
+  EXPECT_EQ(load(old).warnings.count, 1u);
+  EXPECT_THAT(exported(), testing::HasSubstr("2150-04-03"));
+}
+
+TEST_F(CatalogueFiles, FurtherOfferOfForthcomingBookIsForthcoming) {
+  load("id,isbn,title,price,supplier_availability\na," + kAtlas + ",Kites,9,forthcoming\nb," +
+       kAtlas + ",,8,\n");
+  EXPECT_THAT(exported(), testing::ContainsRegex("8.00,EUR,0,forthcoming"));
+}
+
 TEST_F(CatalogueFiles, UnclearEmbargoRefusesItsRow) {
   const ImportReport report = load(
       "id,title,price,embargo_date\na,Kites,9,03/04/2150\nb,Knots,9,soon\nc,Maps,9,2150-04-03\n");

@@ -132,8 +132,7 @@ class Importer {
         const auto found,
         transaction.query(kFindMissing, {imported, skipped_names_, state_.options.supplier_feed}));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto missing, postgres::all<std::string>(found));
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto removed,
-                               postgres::one<int64_t>(transaction.query(kRemoveBooks, {missing})));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto removed, Store::remove(transaction, missing));
     // A dry run has rolled back the withdrawals, so those books are missing too.
     const int64_t counted = state_.options.dry_run ? report_.withdrawn : 0;
     return std::max<int64_t>(0, removed - counted);
@@ -196,9 +195,10 @@ absl::StatusOr<ImportReport> import_books(std::span<const BookRow> rows,
 
 absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& pool,
                                  base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows, pool.query(kRemoveBooks, {std::vector<std::string>{book_id}}, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto removed, postgres::one<int64_t>(rows));
+  BOOKSTORE_ASSIGN_OR_RETURN(const int64_t removed,
+                             run_transaction<int64_t>({}, pool, deadline, [&](auto& transaction) {
+                               return Store::remove(transaction, {book_id});
+                             }));
   return removed > 0;
 }
 

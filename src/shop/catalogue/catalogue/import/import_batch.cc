@@ -56,7 +56,8 @@ void complete_from_other_offer(BookRow& row, const BooksById& books) {
   // These often describe one used copy, such as its printing.
   if (edition.condition != Condition::kNew) edition.description = edition.edition = "";
   edition.price = row.book.price;
-  edition.availability = Availability::kUnknown;
+  if (edition.availability != Availability::kForthcoming)
+    edition.availability = Availability::kUnknown;
   edition.condition = Condition::kNew;
   edition.condition_note.clear();
   edition.barcodes.clear();
@@ -84,8 +85,7 @@ class ImportBatch {
     for (const SourceRecord& record : records) apply(record);
     if (!withdrawn_.empty()) {
       const std::vector<std::string> ids(withdrawn_.begin(), withdrawn_.end());
-      BOOKSTORE_ASSIGN_OR_RETURN(report_.withdrawn,
-                                 postgres::one<int64_t>(transaction_.query(kRemoveBooks, {ids})));
+      BOOKSTORE_ASSIGN_OR_RETURN(report_.withdrawn, Store::remove(transaction_, ids));
     }
     if (!accepted_.empty()) {
       BOOKSTORE_RETURN_IF_ERROR(write_books());
@@ -186,6 +186,13 @@ class ImportBatch {
 
   void apply_protection(const SourceRecord& record, BookRow& row, const Book* stored) {
     if (!options_.supplier_feed) {
+      // An export may predate the embargo.
+      if (stored != nullptr && !options_.typed && !stored->on_sale_date.empty() &&
+          !stored->embargo_date.empty() && row.book.embargo_date.empty()) {
+        row.book.embargo_date = stored->embargo_date;
+        report_.warnings.add(
+            {record.line, "the embargo stays; enter a past date to lift it", record.label});
+      }
       if (stored != nullptr) return protect_edits(row, *stored, cover_urls_[stored->id]);
       if (options_.typed) return protect_edits(row, {.language = "und"}, "");
       // A book that a table adds has no edits yet, so that a feed can complete a stock list.
@@ -193,7 +200,11 @@ class ImportBatch {
     }
     if (stored == nullptr) return;
     const money::Money offered = row.book.price;
+    const std::string embargo = row.book.embargo_date;
     keep_protected(row, *stored);
+    if (embargo > row.book.embargo_date)
+      report_.warnings.add(
+          {record.line, "your embargo date stays; the feed has " + embargo, record.label});
     if (offered == row.book.price) return;
     report_.withheld_prices.add({record.line,
                                  "your price " + money::format_money(stored->price) +

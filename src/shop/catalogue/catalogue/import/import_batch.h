@@ -28,12 +28,4 @@ absl::StatusOr<BatchResult> import_batch(postgres::Transaction& transaction,
                                          std::span<const SourceRecord> records,
                                          const ImportState& state);
 
-// Deletes the books with the ids $1 and their covers. Orders have their own copy of titles and
-// prices. Stock rows are kept because a book may be imported again.
-inline constexpr postgres::Statement kRemoveBooks{
-    "WITH deleted AS (DELETE FROM catalogue.book WHERE book_id = ANY($1::text[]) "
-    " RETURNING book_id), "
-    "covers AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM deleted)) "
-    "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM deleted"};
-
 }  // namespace bookstore::catalogue

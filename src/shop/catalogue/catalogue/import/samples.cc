@@ -8,6 +8,7 @@
 #include "catalogue/import/book_validation.h"
 #include "catalogue/import/import.h"
 #include "catalogue/import/import_batch.h"
+#include "catalogue/store.h"
 #include "postgres/decode.h"
 
 namespace bookstore::catalogue {
@@ -75,7 +76,7 @@ absl::StatusOr<std::string> withdraw_stored_samples(postgres::Transaction& trans
     uncounted.push_back(row.text("book_id"));
     if (!row.boolean("edited")) unchanged.push_back(uncounted.back());
   }));
-  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kRemoveBooks, {unchanged}).status());
+  BOOKSTORE_RETURN_IF_ERROR(Store::remove(transaction, unchanged).status());
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kClearSampleStock, {uncounted}).status());
   return absl::StrCat(
       "live mode does not sell the sample books: removed ", unchanged.size(),

@@ -245,6 +245,7 @@ TEST(OnixProduct, EmbargoEndsOnAWholeDayAndOneBlockDoesNotLiftIt) {
   for (const char* date : {"20310701", "203107", "20310701T0000+0200", "20310630T0900"})
     EXPECT_EQ(day(date), "2031-07-01") << date;
   EXPECT_EQ(day("99991231"), "");
+  EXPECT_EQ(day("20310431"), "invalid");
   EXPECT_FALSE(row_of(supply(""), "04").replaced.contains(Field::kEmbargoDate));
   EXPECT_TRUE(row_of("<PublishingDetail/>" + supply("")).replaced.contains(Field::kEmbargoDate));
 }

@@ -115,13 +115,13 @@ bool is_restricted(const XmlElement& parent, const std::string& now) {
   });
 }
 
-// Returns the first whole day from `date` on as YYYY-MM-DD. Returns an empty string for an invalid
-// date or a placeholder such as 99991231.
+// Returns the first whole day from `date` on as YYYY-MM-DD. Returns an empty string for a
+// placeholder such as 99991231, and for an invalid date a text that validate() refuses.
 std::string first_whole_day(const std::string& date) {
   absl::CivilDay day;
-  if (!absl::ParseLenientCivilTime(iso_date(date), &day) || day.year() < 1'000 ||
-      day.year() >= kYearMax)
-    return "";
+  if (date.find_first_of("12345678") == std::string::npos || date.starts_with("9999")) return "";
+  if (!absl::ParseLenientCivilTime(iso_date(date), &day)) return "invalid";
+  if (day.year() < 1'000 || day.year() >= kYearMax) return "";
   const size_t time = date.find('T');
   const bool after_midnight =
       date.find_first_of("123456789", time) < date.find_first_of("+-", time);

@@ -149,7 +149,9 @@ absl::StatusOr<KeywordSearch::Result> keep_phrases(postgres::Pool& pool,
       ids, postgres::all<std::string>(pool.query(kBooksWithPhrases, {ids, phrases}, deadline)));
   const auto lacks_phrase = [&](const std::string& id) { return std::ranges::count(ids, id) == 0; };
   if (result.identified == 0) std::erase_if(result.exact_matches, lacks_phrase);
-  std::erase_if(result.matches, [&](const ScoredBook& book) { return lacks_phrase(book.id); });
+  std::erase_if(result.matches, [&](const ScoredBook& book) {
+    return book.match == Match::kRelated || lacks_phrase(book.id);
+  });
   return result;
 }
 
@@ -286,7 +288,8 @@ absl::Status KeywordSearch::add_prefix_matches(SearchContext& context, Result& r
                              context.connection.query(prefix_statement()(context.filters),
                                                       std::move(params), context.deadline));
   // The other lookups ignored the last word as a stop word, but it starts a word of these books.
-  if (!rows.empty() && terms.size() > 1 && terms.back().stop_word)
+  if (!rows.empty() && context.filters.phrases.empty() && terms.size() > 1 &&
+      terms.back().stop_word)
     for (ScoredBook& book : result.matches)
       if (book.match != Match::kAuthor) book.match = Match::kRelated;
   return postgres::read_each(rows, [&](const postgres::Row& row) {

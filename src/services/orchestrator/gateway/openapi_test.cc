@@ -301,12 +301,13 @@ TEST(OpenApi, BookAndSuggestionMatchSchemas) {
   book.binding = catalogue::Binding::kOther;
   book.availability = catalogue::Availability::kAvailable;
   json::Object whole = catalogue_routes::book_json(book, 1);
-  whole["other_offers"] = json::Array();  // Added by the route.
+  json::Object suggestion = catalogue_routes::suggestion_json({});
+  // Added by the routes.
+  suggestion["book"] = whole["other_offers"] = whole["work"] = whole["related"] = nullptr;
   EXPECT_THAT(keys(whole), ContainerEq(keys(schema("Book").at("properties"))));
   EXPECT_THAT(keys(catalogue_routes::offer_json(book, 1)),
               ContainerEq(keys(schema("Offer").at("properties"))));
-  EXPECT_THAT(keys(catalogue_routes::suggestion_json({})),
-              ContainerEq(keys(schema("Suggestion").at("properties"))));
+  EXPECT_THAT(keys(suggestion), ContainerEq(keys(schema("Suggestion").at("properties"))));
 }
 
 }  // namespace

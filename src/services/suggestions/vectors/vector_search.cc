@@ -47,11 +47,14 @@ std::string filtered_sql(const std::string& revision) {
 }
 
 // Orders by halfvec distance to match the index, then re-ranks by the single-precision distance.
+// OFFSET 0 looks each book up by its key, however few matches the planner expects.
 std::string index_sql(const std::string& revision, size_t rerank, bool filters) {
   return absl::StrCat(
       "WITH near AS MATERIALIZED (SELECT e.book_id, e.embedding <#> $1::vector AS distance "
       " FROM suggestions.book_embedding e ",
-      filters ? " JOIN catalogue.published_books b ON b.book_id = e.book_id " : "",
+      filters ? ", LATERAL (SELECT * FROM catalogue.published_books WHERE book_id = e.book_id "
+                "OFFSET 0) b "
+              : "",
       " WHERE e.model_revision = '", revision,
       "' FILTERS ORDER BY e.embedding::halfvec(384) <#> (SELECT $1::vector::halfvec(384)) LIMIT ",
       rerank,

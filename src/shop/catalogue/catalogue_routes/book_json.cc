@@ -75,12 +75,12 @@ json::Object book_fields_json(const catalogue::Book& book) {
 json::Object offer_json(const catalogue::Book& book, std::optional<int64_t> available) {
   json::Object object;
   object["id"] = book.id;
+  set_offer_members(object, book);
   object["title"] = book.title;
   object["language"] = book.language;
   set_unless_empty(object, "isbn13", book.isbn13.value_or(""));
   set_unless_empty(object, "publisher", book.publisher);
   set_unless_empty(object, "edition", book.edition);
-  set_offer_members(object, book);
   set_availability(object, book, available);
   return object;
 }

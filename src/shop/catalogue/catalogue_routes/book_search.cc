@@ -275,7 +275,8 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return ids;
   }
 
-  // Counts the filter values among the matches of the unfiltered search, or else its related books.
+  // Counts the filter values among the results of the unfiltered search. A grouped search counts
+  // only its matches, if it has any.
   std::optional<catalogue::FacetCounts> count(catalogue::SearchLists lists) {
     if (unfiltered_requested_) {
       if (!unfiltered_.keyword->ok()) return std::nullopt;
@@ -285,7 +286,8 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     const auto is_related = [&](const std::string& id) {
       return match_of(lists, id) == catalogue::Match::kRelated;
     };
-    if (!std::ranges::all_of(offers, is_related)) std::erase_if(offers, is_related);
+    if (request_.filters.by_work && !std::ranges::all_of(offers, is_related))
+      std::erase_if(offers, is_related);
     return counts_or_none(services_.facet_counter.count_among(offers, request_.filters, deadline_));
   }
 

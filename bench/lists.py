@@ -108,7 +108,7 @@ def compare_purchases(state, port, books):
         for number, book in itertools.islice(stocked, 20):
             started = time.perf_counter()
             accepted = checkout(shop, checkout_body(book=book), client=f"10.{number}.0.1")
-            assert accepted.status == 202, accepted.text
+            assert accepted.status == 202 and not accepted.json["degraded"], accepted.text
             order = request(shop, "GET", accepted.headers["Location"], headers={"Prefer": "wait=10"}).json
             assert order["status"] == "completed", order
             times_ms[indexing].append(1000 * (time.perf_counter() - started))

@@ -386,6 +386,7 @@ CREATE INDEX stocked_by_title ON catalogue.book (sort_title) WHERE stocked;
 CREATE INDEX stocked_by_price ON catalogue.book (price_minor, sort_title) WHERE stocked;
 CREATE INDEX stocked_by_year_down ON catalogue.book (coalesce(year, -9999) DESC, sort_title) WHERE stocked;
 CREATE INDEX stocked_by_subject ON catalogue.book USING gin (plain_subjects) WITH (fastupdate = off) WHERE stocked;
+CREATE INDEX stocked_by_language ON catalogue.book (language, price_minor) WHERE stocked;
 CREATE INDEX stocked_by_sales_rank ON catalogue.book (sales_rank) WHERE stocked AND sales_rank IS NOT NULL;
 CREATE INDEX stocked_by_sale_date ON catalogue.book (on_sale_date) WHERE stocked AND on_sale_date IS NOT NULL;
 CREATE INDEX staff_pick_by_change ON catalogue.book (updated_at) WHERE staff_pick;

@@ -132,6 +132,7 @@ constexpr Statement kBoughtWith{
     "WHERE n.neighbour_id <> ALL($2::text[]) ORDER BY b.book_id, anchor.book_id"};
 
 // $3 is the minimum number of buyers for sales to count. The sales columns are null below it.
+// OFFSET 0 rules out a merge join, which would read the whole catalogue in the order of the ids.
 constexpr Statement kByAuthors{
     "SELECT b.* FROM (SELECT DISTINCT unnest(authors) AS name FROM catalogue.published_books "
     "  WHERE book_id = ANY($1::text[]) ORDER BY name LIMIT $5) author "
@@ -139,10 +140,11 @@ constexpr Statement kByAuthors{
     " SELECT c.book_id, c.title, c.authors, c.subjects, "
     " c.work_id, c.subtitle, c.series, c.volume, s.free, p.buyers, p.short_demand, "
     "  p.demand, p.long_demand "
-    " FROM catalogue.published_books c "
+    " FROM (SELECT * FROM catalogue.published_books "
+    "  WHERE authors @> ARRAY[author.name] OFFSET 0) c "
     " CROSS JOIN suggestions.suggestible_stock(c.book_id) s "
     " LEFT JOIN suggestions.book_buyers p ON p.book_id = c.book_id AND p.buyers >= $3 "
-    " WHERE c.authors @> ARRAY[author.name] AND c.book_id <> ALL($2::text[]) "
+    " WHERE c.stocked AND c.book_id <> ALL($2::text[]) "
     " ORDER BY p.demand DESC NULLS LAST, c.book_id LIMIT $4) b"};
 
 constexpr Statement kTrending{

@@ -99,10 +99,6 @@ postgres::Statement FilteredStatement::expand(const Filters& filters, bool custo
                                                              {"?", absl::StrCat("$", parameter)}});
     if (clause.value) ++parameter;
   }
-  // A generic plan would scan a partial index of the stocked books once for each row of a join.
-  if (!custom_plan)
-    absl::StrReplaceAll({{book_alias_ + ".stocked", "coalesce(" + book_alias_ + ".stocked)"}},
-                        &conditions);
   const std::lock_guard lock(expansions_->mutex);
   std::string& text = expansions_->by_conditions[conditions];
   if (text.empty()) {

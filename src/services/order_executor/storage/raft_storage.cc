@@ -152,9 +152,10 @@ HardStateStore::StoredState RaftStorage::infer_stored_state(const Wal::Recovered
   if (memory_.last_index() >= memory_.first_index()) {
     (void)memory_.read(memory_.first_index(), memory_.last_index() + 1, raft::kNoLimit, &entries);
   }
-  stored.single_member = snapshot.config.voters.size() == 1 &&
-                         snapshot.config == raft::ConfState{.voters = snapshot.config.voters} &&
-                         std::ranges::none_of(entries, &raft::Entry::is_conf_change);
+  stored.single_member =
+      snapshot.config.voters.size() == 1 &&
+      snapshot.config == raft::ConfState{.voters = {snapshot.config.voters[0]}} &&
+      std::ranges::none_of(entries, &raft::Entry::is_conf_change);
   // The term is stored before any entry, so the files were lost, and with them any record of an
   // unfinished repair or of later segments.
   if (!stored.single_member && !entries.empty() && !stored.lost_after) {

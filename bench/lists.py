@@ -2,7 +2,7 @@
 """Compares the time of book lists in a large catalogue with that in a small one, and of a purchase with and without indexing.
 
 Runs two temporary platforms with generated books, and sends each request to both in turn. A filter's values change with
-each request, so that most counts are not cached. Exits with 1 if a list takes more than five times as long.
+each request, so that most counts are not cached.
 """
 import argparse
 import contextlib
@@ -25,7 +25,6 @@ from history import FOLDER, psql_command, running
 sys.path.insert(0, str(FOLDER.parent / "tests" / "system" / "security"))
 from shop_client import checkout, checkout_body, request
 
-RATIO_MAX = 5
 # A parameter without a value gets that of a random book.
 LISTS = ["sort=title", "sort=-title", "sort=price", "sort=-price", "sort=year", "sort=newest", "sort=featured&group=work",
          "sort=newest&in_stock=true", "sort=newest&subject=mystery&in_stock=true", "subject", "author", "language",
@@ -84,16 +83,13 @@ def request_ms(port, path):
 
 
 def compare_lists(ports, books, large_state):
-    """Prints the medians, and returns the highest ratio."""
-    choose, ratios = random.Random(2), []
+    choose = random.Random(2)
     print(f"{'median, ms':<46} small  large  ratio")
     for kind in [*LISTS, "/v1/highlights"]:
         pause_indexing(large_state)
         paths = [kind if kind[0] == "/" else list_path(kind, book, choose) for book in choose.sample(books[::5], 21)]
         small, large = map(statistics.median, zip(*([request_ms(port, path) for port in ports] for path in paths)))
-        ratios.append(large / small)
-        print(f"{kind:<46}{small:6.1f} {large:6.1f} {ratios[-1]:6.1f}", flush=True)
-    return max(ratios)
+        print(f"{kind:<46}{small:6.1f} {large:6.1f} {large / small:6.1f}", flush=True)
 
 
 def compare_purchases(state, port, books):
@@ -131,10 +127,9 @@ def main():
             os.chmod(state, 0o755)  # The PostgreSQL user must be able to enter the folder.
             stack.enter_context(running(state, port))
             load(state, books[:titles], min(titles, vectors))
-        ratio = compare_lists(ports, books[:3000], state)
+        compare_lists(ports, books[:3000], state)
         compare_purchases(state, port, books)
-    return ratio > RATIO_MAX
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -26,6 +26,8 @@ constexpr postgres::Statement kVersion{
     "SELECT revision::text AS value FROM orders.orders WHERE order_id = $1"};
 constexpr postgres::Statement kShipmentId{
     "SELECT min(shipment_id) AS value FROM orders.shipment WHERE order_id = $1"};
+constexpr postgres::Statement kBuyerEmail{
+    "SELECT customer_email AS value FROM orders.orders WHERE order_id = $1"};
 constexpr postgres::Statement kRefundId{
     "SELECT min(refund_id) AS value FROM orders.refund WHERE order_id = $1"};
 constexpr postgres::Statement kSettledRefundStatuses{
@@ -141,7 +143,7 @@ void AfterPayment::run(const ScenarioSpec& spec, CheckoutClient& buyer,
     const std::string shipment_path = order_path + "/shipments/" + query(kShipmentId);
     post(shipment_path + "/tracking", {{"carrier", "DHL"}});
     post(shipment_path + "/void", {{"reason", "never_sent"}});
-    post(order_path + "/recipient", {{"email", "corrected@example.org"}});
+    post(order_path + "/recipient", {{"email", "new." + query(kBuyerEmail)}});
     post(order_path + "/shipments", {{"carrier", "Post"}});
     wait_until("the withdrawal", [&] { return !buyer.post(order_id, "withdrawal", "{}").empty(); });
     post(order_path + "/refunds", {{"reason", "returned"}, {"all", true}, {"restock", true}});

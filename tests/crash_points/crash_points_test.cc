@@ -33,12 +33,13 @@ constexpr base::DurationMs kSweepTimeoutMs = 30'000;
 constexpr Statement kExpireLeases{
     "UPDATE orders.orders SET lease_until = now() - interval '1 millisecond' "
     "WHERE customer_email = $1 AND state IN ('received', 'awaiting_payment', 'submitting')"};
-// Selects the shopper's orders and whether the idempotency key refers to each.
+// Selects the shopper's orders and whether the idempotency key refers to each. AfterPayment may
+// have changed the address.
 constexpr Statement kOrders{
     "SELECT o.order_id, o.state, o.state IN ('rejected', 'failed') AS bought_nothing, "
     "k.order_id IS NOT NULL AS has_key "
     "FROM orders.orders o LEFT JOIN orders.idempotency_key k USING (order_id) "
-    "WHERE customer_email = $1 ORDER BY o.order_id"};
+    "WHERE customer_email IN ($1, 'new.' || $1) ORDER BY o.order_id"};
 
 // Ends the sweeper's back-off, for the same reason.
 constexpr Statement kExpireSweepBackoff{
@@ -56,7 +57,7 @@ constexpr Statement kProviderTotals{
     "count(*) FILTER (WHERE kind = 'capture') AS captures, "
     "coalesce(sum(amount_minor) FILTER (WHERE kind = 'capture'), 0)::bigint AS captured_minor "
     "FROM sandbox.published_ledger l JOIN orders.orders o ON starts_with(l.key, o.order_id || ':') "
-    "WHERE customer_email = $1 AND l.outcome IN ('open', 'approved')"};
+    "WHERE customer_email IN ($1, 'new.' || $1) AND l.outcome IN ('open', 'approved')"};
 
 // Sets the stock of a book, as a recount does.
 constexpr Statement kSetStock{

@@ -101,7 +101,7 @@ test('a used copy becomes a separate offer of the same ISBN', (t) => withEditor(
   await page.getByText(/^Added as 9791000000008-/).waitFor();
   const { price, available, other_offers: [{ id, ...offer }] } = await (await page.request.get('/v1/books/editor-new')).json();
   ids.push(id);
-  assert.deepEqual({ price, available, offer }, { price: PRICE, available: 5, offer: { condition: 'good', price: { currency: 'EUR', minor: 350 }, available: 1 } });
+  assert.deepEqual({ price, available, offer }, { price: PRICE, available: 5, offer: { title: 'Numbat Notes', language: 'und', isbn13: '9791000000008', condition: 'good', price: { currency: 'EUR', minor: 350 }, available: 1 } });
 }));
 
 test('unsaved input is discarded only after a confirmation', (t) => withEditor(t, async (page, ids) => {

@@ -267,7 +267,7 @@ test('an order with a differing capture is resolved and can then be shipped', as
 test('the order list keeps its filters in the URL, and the export has presets for two months', async (t) => {
   const page = await signInWithBooks(t);
   const { id } = await placeOrder(page, { [HERBAL]: 1 });
-  await page.getByRole('link', { name: /^Orders/ }).click();
+  await page.getByRole('link', { name: /^Orders(?! are )/ }).click();
   const row = page.getByRole('row', { name: id.slice(-8) });
   await row.getByText('To pack').waitFor();
   await page.getByLabel('Status').selectOption('Shipped');

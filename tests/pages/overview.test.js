@@ -25,7 +25,7 @@ test('the sales of today and this month equal the export, and low stock leads to
   assert.equal(await page.getByLabel(`Copies on hand of ${id}`).inputValue(), '6');
   await adminApi(page, 'DELETE', `books/${id}`);
 
-  await page.getByRole('navigation').getByRole('link', { name: /^Orders/ }).click();
+  await page.getByRole('navigation').getByRole('link', { name: /^Orders(?! are )/ }).click();
   await page.getByLabel('Find an order').fill(order.id.slice(-8).toLowerCase());
   await page.keyboard.press('Enter');
   await page.getByRole('heading', { name: `Order ${order.id.slice(-8)}` }).waitFor();

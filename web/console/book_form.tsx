@@ -130,7 +130,7 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
         {field('condition', 'Condition', { choices: CONDITIONS })}
         {field('condition_note', 'Note on this copy', { rows: 2, wide: true, hint: 'Shoppers see it.' })}
         {field('supplier_availability', 'At the supplier', { choices: AVAILABILITIES })}
-        {field('embargo_date', 'Not for sale before', { type: 'date', hint: 'The day on which an embargo ends.' })}
+        {field('embargo_date', 'Not for sale before', { type: 'date', wide: true, hint: 'The day on which an embargo ends.' })}
         {field('shelf_location', 'Shelf', { hint: 'For the pick list. Shoppers do not see it.' })}
         {field('staff_pick', 'Staff pick', { choices: { '': 'No', yes: 'Yes' }, hint: 'Shown on the home page.' })}
         {field('sales_rank', 'Sales rank', { inputMode: 'numeric', hint: '1 sells best.' })}

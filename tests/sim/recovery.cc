@@ -37,6 +37,20 @@ bool Simulation::can_recover() {
   return true;
 }
 
+// Returns the time to send the slowest follower its missing entries, one message per round trip.
+// The smallest flow control limits replicate more slowly than the clients propose, so the backlog
+// can grow for the whole run.
+uint64_t Simulation::catch_up_time_us(const Node& leader) const {
+  const raft::Core& core = leader.driver->node().core();
+  uint64_t backlog = 0;
+  for (const auto& [id, progress] : core.tracker().progress()) {
+    backlog = std::max(backlog, core.log().last_index() - progress.match());
+  }
+  const uint64_t entries_per_message =
+      std::max<uint64_t>(1, environment_.options.max_append_bytes / environment_.payload_max);
+  return backlog / entries_per_message * (2 * environment_.delay_us + environment_.sync_us);
+}
+
 // Returns true once a proposal has been made after healing, and the leader and all members that
 // have not failed have applied the leader's whole log. Also checks that their states are equal.
 bool Simulation::recovered() {

@@ -39,7 +39,6 @@ Simulation::Simulation(uint64_t seed, uint64_t fault_us, bool keep_text)
 Simulation::~Simulation() = default;
 
 Outcome Simulation::run() {
-  const uint64_t end_us = fault_us_ + kRecoveryUs;
   while (!events_.empty() && checker_.violation().empty()) {
     const Event event = events_.top();
     events_.pop();
@@ -56,7 +55,7 @@ Outcome Simulation::run() {
     // A run normally has a few hundred thousand events. Many more indicate an endless message loop.
     if (trace_.events() > kEventsMax) checker_.report_violation("message storm: too many events");
     if (healed_ && event.kind == EventKind::kTick && recovered()) break;
-    if (now_us_ > end_us) {
+    if (now_us_ > fault_us_ + kRecoveryUs + catch_up_us_) {
       outcome_.halted = !can_recover();
       if (outcome_.halted) break;
       checker_.report_violation(absl::StrCat("no recovery: ", describe_nodes()));
@@ -163,6 +162,7 @@ void Simulation::propose() {
   if (healed_ && final_proposal_ == 0 && result == raft::StepResult::kOk &&
       now_us_ > fault_us_ + 30'000 * kMs) {
     final_proposal_ = number;
+    catch_up_us_ = catch_up_time_us(*node);
   }
   process_output(*node);
 }

@@ -152,6 +152,7 @@ class Simulation {
   void heal();
   bool can_recover();
   bool recovered();
+  uint64_t catch_up_time_us(const Node& leader) const;
   std::string describe_nodes() const;
 
   base::SeededRandom random_;
@@ -170,6 +171,7 @@ class Simulation {
   bool healed_ = false;
   uint64_t proposals_ = 0;
   uint64_t final_proposal_ = 0;  // made after healing
+  uint64_t catch_up_us_ = 0;     // extends the deadline for recovery
   std::map<uint64_t, raft::NodeId> proposed_by_;
   Outcome outcome_;
 };

@@ -32,6 +32,15 @@ TEST(Simulation, InvariantsHoldForThreeHundredSeeds) {
   }
 }
 
+// This seed replicates 17 entries per second, and has a backlog of 2,000 when the faults end.
+TEST(Simulation, RecoversFromBacklogAtOneEntryPerRoundTrip) {
+  Outcome outcome;
+  (void)run_one(Workload::kRaft, 153'742'397, 2, nullptr, &outcome);
+  EXPECT_EQ(outcome.violation, "");
+  EXPECT_FALSE(outcome.halted);
+  EXPECT_GT(outcome.committed, 2'900u);
+}
+
 TEST(ShopSimulation, ExecutesAcceptedOrdersOnceUnderFaults) {
   const Plan plan{.workload = Workload::kShop, .seeds = 60, .minutes = 0.5, .twice = 5, .jobs = 2};
   const Report report = run_seeds(plan);

@@ -35,7 +35,7 @@ suite_test(NAME sim_raft SUITE sim BUILDS raft_sim_main COMMAND $<TARGET_FILE:ra
   ARGUMENTS --seeds 2000 --twice 200 SLICE --seeds 300 --twice 30 --seed {seed})
 suite_test(NAME sim_shop SUITE sim BUILDS raft_sim_main COMMAND $<TARGET_FILE:raft_sim_main> --shop --minutes 0.5
   ARGUMENTS --seeds 2000 --twice 200 SLICE --seeds 300 --twice 30 --seed {seed})
-suite_test(NAME tokenizer_reference SUITE tokenizer BUILDS tokenizer_conformance_main
+suite_test(NAME tokenizer_reference SUITE ranking BUILDS tokenizer_conformance_main
   COMMAND ./bookstore check tokenizer SLICE --lines 50000 --code-point-step 16 --seed {seed})
 
 # Services with a real database.
@@ -60,7 +60,7 @@ if(BOOKSTORE_CRASH_POINTS)
 endif()
 
 # Whole platforms started with ./bookstore up: the pytest scenarios in tests/system.
-set(pytest /usr/bin/python3 -B -m pytest -p no:cacheprovider --verbose --durations=0 --seed={seed})
+set(pytest /usr/bin/python3 -B -m pytest -p no:cacheprovider --verbose -ra --durations=0 --seed={seed})
 suite_test(NAME readme SUITE readme LABELS slice BUILDS apps bookstore_bench PACKAGES python3-pytest
   COMMAND ${pytest} tests/system/test_readme.py)
 foreach(suite IN ITEMS chaos cluster)
@@ -120,9 +120,9 @@ suite_test(NAME source_build SUITE dist SERIAL PACKAGES python3-pytest mmdebstra
 set(kubernetes_packages python3-pytest python3-yaml mmdebstrap podman runc netavark containerd
   containernetworking-plugins iptables iproute2 catatonit)
 suite_test(NAME kubernetes SUITE kubernetes BUILDS apps PACKAGES ${kubernetes_packages} SERIAL
-  COMMAND ${pytest} -rs tests/system/kubernetes -m "not smoke")
-suite_test(NAME kubernetes_smoke SUITE kubernetes-smoke BUILDS apps PACKAGES ${kubernetes_packages} SERIAL
-  COMMAND ${pytest} -rs tests/system/kubernetes -m smoke)
+  COMMAND ${pytest} tests/system/kubernetes -m "not smoke")
+suite_test(NAME kubernetes_smoke SUITE kubernetes BUILDS apps PACKAGES ${kubernetes_packages} SERIAL
+  COMMAND ${pytest} tests/system/kubernetes -m smoke)
 
 bookstore_command_test(NAME web_build_test LABELS fast COMMAND python3 tools/web_test.py)
 
@@ -134,7 +134,8 @@ endforeach()
 
 # Static checks.
 suite_test(NAME lint_format SUITE lint PACKAGES clang-format-16 COMMAND tools/lint.sh format)
-suite_test(NAME lint_tidy SUITE lint PACKAGES clang-tidy-16 SERIAL COMMAND tools/lint.sh tidy)
+suite_test(NAME lint_tidy SUITE lint PACKAGES clang-tidy-22 SERIAL COMMAND tools/lint.sh tidy_changed)
+bookstore_command_test(NAME tidy LABELS tidy PACKAGES clang-tidy-22 SERIAL TIMEOUT 10800 COMMAND tools/lint.sh tidy)
 suite_test(NAME lint_scripts SUITE lint PACKAGES shellcheck COMMAND tools/lint.sh scripts)
 suite_test(NAME lint_web SUITE lint COMMAND tools/lint.sh web)
 suite_test(NAME lint_alerts SUITE lint COMMAND tools/promtool.sh test rules data/alerts_test.yml)

@@ -13,7 +13,7 @@ the failed tests, their last output and the command that repeats each.
                 expression for CTest names (raft_test) or, if none matches, a
                 part of a GoogleTest name (Money.Format).
   --suite NAME  Run this suite; may be repeated
-  --list        List the suites
+  --list        List the suites by group, with typical durations
   --toolchain debian|conda
                 Use this toolchain from now on (docs/getting-started.md)
 
@@ -33,7 +33,7 @@ run_tests() {
       --help | -h) test_usage && return ;;
       --list)
         command -v python3 >/dev/null || ensure_toolchain
-        ctest_suites
+        list_suites
         return
         ;;
       --suite)
@@ -53,7 +53,7 @@ run_tests() {
   ((${#suites[@]})) || suites=(fast)
   ensure_toolchain pgvector model
   for suite in "${suites[@]}"; do
-    [[ -n $(ctest_suites "$suite") ]] || die "there is no suite '$suite'; './bookstore test --list' lists the suites"
+    [[ -n $(configure_preset_of "$suite") ]] || die "there is no suite '$suite'; './bookstore test --list' lists the suites"
   done
   RESULTS=$(mktemp -d)
   trap report_failures EXIT # a failed build exits the script
@@ -79,14 +79,25 @@ report_failures() {
     log "bookstore: a later suite could not be built; its error precedes this report. Repeat: ./bookstore test --suite $UNBUILT_SUITE"
 }
 
-# Prints each suite's name and description, or with an argument the configure preset of that suite.
-ctest_suites() {
-  python3 - "$ROOT/CMakePresets.json" "$@" <<'PYTHON'
+list_suites() {
+  python3 - "$ROOT/CMakePresets.json" <<'PYTHON'
+import itertools, json, signal, sys
+signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+suites = [suite for suite in json.load(open(sys.argv[1]))["testPresets"] if not suite.get("hidden")]
+for group, members in itertools.groupby(suites, lambda suite: suite["vendor"]["group"]):
+    print(group)
+    for suite in members:
+        print(f"  {suite['name']:<14}{suite['vendor']['minutes']:3} min  {suite['displayName']}")
+print("\nDurations are estimates for two cores, without the first build of each preset.")
+PYTHON
+}
+
+# Prints nothing if the suite $1 does not exist.
+configure_preset_of() {
+  python3 - "$ROOT/CMakePresets.json" "$1" <<'PYTHON'
 import json, sys
 for suite in json.load(open(sys.argv[1]))["testPresets"]:
-    if len(sys.argv) == 2 and not suite.get("hidden"):
-        print(f"{suite['name']:<14} {suite['displayName']}")
-    elif sys.argv[2:] == [suite["name"]] and not suite.get("hidden"):
+    if suite["name"] == sys.argv[2] and not suite.get("hidden"):
         print(suite.get("configurePreset", "release"))
 PYTHON
 }
@@ -118,7 +129,7 @@ PYTHON
 
 prepare_suite() {
   local suite=$1 filter=$2 preset manifest targets packages
-  preset=$(ctest_suites "$suite")
+  preset=$(configure_preset_of "$suite")
   manifest=$ROOT/build/$preset/tests.tsv
   [[ $preset != fuzz ]] || need_tools clang-16 libclang-rt-16-dev
   configure "$preset"
@@ -138,12 +149,13 @@ prepare_suite() {
 }
 
 run_suite() (
+  status=0
   cd -- "$ROOT" || exit
   [[ -z $CASE_FILTER ]] || export GTEST_FILTER=$CASE_FILTER
   BOOKSTORE_MODEL_DIR=$MODEL_DIR BOOKSTORE_ACCEPT_PGVECTOR=$ACCEPT_PGVECTOR BOOKSTORE_INSTALL=$INSTALL \
     ctest "${SELECTION[@]}" -j "$(nproc)" ${CASE_FILTER:+--verbose} \
-    --output-junit "$RESULTS/$1.xml" --test-output-size-failed 100000000 && exit
+    --output-junit "$RESULTS/$1.xml" --test-output-size-passed 100000000 --test-output-size-failed 100000000 || status=1
   python3 tools/test_report.py "$1" "$RESULTS/$1.xml" ${MODEL:+--model "$MODEL_DIR"} \
     ${ACCEPT_PGVECTOR:+--accept-pgvector "$ACCEPT_PGVECTOR"} >>"$RESULTS/report"
-  exit 1
+  exit "$status"
 )

@@ -1,7 +1,7 @@
 """Usage: test_report.py SUITE JUNIT_FILE [OPTION...]
 
-Prints each failed test in CTest's JUnit file with its last output and the command that repeats it. The OPTIONs are
-those of ./bookstore.
+Prints each skipped test in CTest's JUnit file with its reason, and each failed test with its last output and the
+command that repeats it. The OPTIONs are those of ./bookstore.
 """
 import os
 import re
@@ -16,6 +16,15 @@ SELECTING_VARIABLES = ("BOOKSTORE_SEED", "BOOKSTORE_SEQUENCES", "BOOKSTORE_CRASH
 # Passed GoogleTest cases and pytest's durations, which would displace the failure from the last lines.
 NOISE = re.compile(r"^\[ RUN      \] .*\n(?:(?!\[ RUN      \]).*\n)*?\[ +(?:OK|SKIPPED) \] .*\n"
                    r"|^\[-{10}\].*\n|^[\d.]+s (?:setup|call|teardown) .*\n|^\n", re.MULTILINE)
+# A case that GoogleTest or pytest skipped.
+SKIP_REASON = re.compile(r"(?:: Skipped\n|^SKIPPED \[\d+\] )(.+)", re.MULTILINE)
+
+
+def skip_reasons(test):
+    output = test.findtext("system-out", "")
+    if test.find("skipped[@message='SKIP_RETURN_CODE=77']") is not None:
+        return [output.strip().rpartition("\n")[2]]
+    return sorted(set(SKIP_REASON.findall(output)))
 
 
 def last_lines(output):
@@ -36,8 +45,12 @@ def repeat_command(arguments, output):
 
 
 def main(suite, junit_file, *options):
+    tests = list(ElementTree.parse(junit_file).iter("testcase"))
+    for test in tests:
+        for reason in skip_reasons(test):
+            print(f"SKIPPED in {test.get('name')}: {reason}")
     blocked = []
-    for test in ElementTree.parse(junit_file).iter("testcase"):
+    for test in tests:
         name, output = test.get("name"), test.findtext("system-out", "")
         reason = next((child.get("message") for child in test if child.get("message")), "")
         if test.get("status") in ("run", "disabled") or reason.startswith("SKIP_"):

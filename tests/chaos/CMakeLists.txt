@@ -20,8 +20,8 @@ bookstore_command_test(NAME slow_disk_exports_fdatasync LABELS slice BUILDS chao
 
 bookstore_test(NAME chaos_stats_test LABELS fast pure DEPS chaos_stats SRCS chaos_stats_test.cc fault_spec_test.cc)
 
-# Starts a whole platform, so it has its own suite: `./bookstore test --suite executor-kill`.
-bookstore_test(NAME executor_kill_test LABELS executor-kill slice database TIMEOUT 400 BUILDS apps DEPS chaos ids
+# Starts a whole platform, so it is not in the fast suite: `./bookstore test --suite chaos`.
+bookstore_test(NAME executor_kill_test LABELS chaos slice database TIMEOUT 400 BUILDS apps DEPS chaos ids
   SRCS executor_kill_test.cc)
 target_compile_definitions(executor_kill_test PRIVATE
   BOOKSTORE_BINARY="${CMAKE_BINARY_DIR}/bin/bookstore")

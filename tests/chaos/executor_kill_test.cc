@@ -1,6 +1,6 @@
 // Kills the executor repeatedly with SIGKILL under a load of 20 orders per second. Checks that
 // every order accepted with 202 ends, that each completed order is charged exactly once and that
-// nothing else is charged. Starts its own platform: `./bookstore test --suite executor-kill`.
+// nothing else is charged. Starts its own platform: `./bookstore test --suite chaos`.
 #include <gtest/gtest.h>
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-"""Runs `./bookstore test` on a small project with failing tests, and checks how its output ends."""
+"""Runs `./bookstore test` and `.ci/nightly` on a small project with failing tests, and checks their reports."""
 import json
 import os
 import pathlib
@@ -15,7 +15,8 @@ project(example NONE)
 include(cmake/testing.cmake)
 add_custom_target(broken COMMAND false)
 bookstore_command_test(NAME passes LABELS fast good COMMAND true)
-bookstore_command_test(NAME skips LABELS fast COMMAND sh -c "exit 77")
+bookstore_command_test(NAME skips LABELS fast good COMMAND sh -c "echo set DATA && exit 77")
+bookstore_command_test(NAME partial LABELS good COMMAND cat skips.txt)
 bookstore_command_test(NAME seeded LABELS fast COMMAND sh -c "seq 80000 && echo drew {seed} && false")
 bookstore_command_test(NAME cases LABELS fast COMMAND sh -c "cat cases.txt && false")
 bookstore_command_test(NAME hangs LABELS slow TIMEOUT 1 COMMAND tail -f /dev/null)
@@ -38,10 +39,12 @@ class ReportTest(unittest.TestCase):
             script.write("MODEL_DIR=''; ensure_toolchain() { :; }; ensure_pgvector() { :; }; ensure_model() { :; }\n")
         (folder / "CMakeLists.txt").write_text(PROJECT)
         (folder / "cases.txt").write_bytes(CASES)
+        (folder / "skips.txt").write_text("output\n" * 500 + "a.cc:3: Skipped\nset CARDS\nSKIPPED [2] b.py:4: set BOOKS\n")
         (folder / "CMakePresets.json").write_text(json.dumps({
             "version": 3,
             "configurePresets": [{"name": "release", "generator": "Ninja", "binaryDir": "build/release"}],
-            "testPresets": [{"name": name, "configurePreset": "release", "filter": {"include": {"label": name}}}
+            "testPresets": [{"name": name, "configurePreset": "release", "filter": {"include": {"label": name}},
+                             "displayName": name, "vendor": {"group": "Examples", "minutes": 1}}
                             for name in ("fast", "good", "slow", "later")]}))
 
     def report_of(self, command, exit_code=1):
@@ -66,6 +69,25 @@ class ReportTest(unittest.TestCase):
 
     def test_successful_run_has_no_report(self):
         self.assertNotIn("failed", self.report_of("./bookstore test --suite good", exit_code=0).lower())
+
+    def test_skipped_tests_and_cases_are_reported_with_their_reasons(self):
+        report = self.report_of("./bookstore test --suite good", exit_code=0)
+        self.assertCountEqual(re.findall("SKIPPED in (.*)", report),
+                              ["skips: set DATA", "partial: set CARDS", "partial: b.py:4: set BOOKS"])
+
+    def test_nightly_repeats_only_suites_that_have_not_passed_on_this_commit(self):
+        def runs_of_good():
+            return (self.folder / "build/nightly/record.tsv").read_text().count("good\t")
+
+        commit = "git add -A && git -c user.name=Test -c user.email=test@example.com commit -m Change"
+        self.report_of(f"printf 'build\\nTesting' >.gitignore && git init && {commit} && .ci/nightly good", exit_code=0)
+        self.assertRegex(self.report_of(".ci/nightly --status"), r"fast +- +not run.*\ngood +\w{12} +passed +3 ")
+        self.assertRegex(self.report_of(".ci/nightly"), r"(?s)\nfast +\w+ +FAILED.*\nlater +\w+ +FAILED")
+        self.assertEqual(runs_of_good(), 1)
+        self.report_of("touch new && .ci/nightly --status good")
+        self.report_of(f"{commit} && .ci/nightly")
+        self.assertEqual(runs_of_good(), 2)
+        self.assertIn("no suite 'god'", self.report_of(".ci/nightly god", exit_code=64))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 // Kills a service with SIGKILL under load. Checks that every response is either an accepted order
 // or a retryable error, that accepted orders are executed exactly once, and that checkouts resume
-// after the restart. The executor is covered by the executor-kill suite.
+// after the restart. The executor is covered by the chaos suite.
 #include <gtest/gtest.h>
 
 #include <condition_variable>

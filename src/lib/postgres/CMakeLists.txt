@@ -23,6 +23,6 @@ target_include_directories(postgres PRIVATE ${PQ_INCLUDE})
 bookstore_test(NAME postgres_test LABELS fast database SRCS combiner_test.cc decode_test.cc pool_test.cc postgres_test.cc
   DEPS platform postgres postgres_test_database)
 
-# Starts and kills two real servers. Run it with `./bookstore test --suite failover`.
-bookstore_test(NAME postgres_standby_test LABELS failover slice SRCS standby_test.cc
+# Starts and kills two real servers. Run it with `./bookstore test --suite postgres`.
+bookstore_test(NAME postgres_standby_test LABELS postgres slice SRCS standby_test.cc
   DEPS postgres postgres_two_servers)

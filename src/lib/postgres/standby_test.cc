@@ -1,5 +1,5 @@
 // Tests Connection, Pool, Listener and HealthProbe against a real primary and its synchronous
-// standby. Run with `./bookstore test --suite failover`.
+// standby. Run with `./bookstore test --suite postgres`.
 #include <functional>
 #include <thread>
 

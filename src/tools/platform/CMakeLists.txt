@@ -25,5 +25,5 @@ bookstore_test(NAME platform_test DEPS keys platform
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(platform_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")
 
-bookstore_test(NAME timeline_watch_test LABELS failover slice SRCS postgres/timeline_watch_test.cc
+bookstore_test(NAME timeline_watch_test LABELS postgres slice SRCS postgres/timeline_watch_test.cc
   DEPS platform postgres_two_servers)

@@ -1,6 +1,6 @@
 # Adds the source folders so that each follows its dependencies (docs/architecture.md).
 cmake_minimum_required(VERSION 3.25)
-project(bookstore VERSION 0.1.0 LANGUAGES CXX)
+project(bookstore VERSION 1.0.0 LANGUAGES CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/cmake")
 include(compiler)

@@ -1,6 +1,7 @@
 # The schemas are compiled in, so that the OpenAPI document always matches the binary.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS schemas.json)
 file(READ schemas.json BOOKSTORE_SCHEMAS)
+string(REPLACE [[@PROJECT_VERSION@]] "${PROJECT_VERSION}" BOOKSTORE_SCHEMAS "${BOOKSTORE_SCHEMAS}")
 configure_file(gateway/schemas.cc.in schemas.cc @ONLY)
 
 bookstore_library(NAME orchestrator LAYER 7

@@ -5,10 +5,6 @@
 set -euo pipefail
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 
-require() {
-  command -v "$1" >/dev/null || { echo "skipped: $1 is not installed" && exit 77; }
-}
-
 lint_format() {
   git ls-files -z '*.cc' '*.h' | xargs -0 clang-format-16 --dry-run -Werror
 }
@@ -48,8 +44,7 @@ lint_web() {
 }
 
 lint_workflows() {
-  require actionlint
-  actionlint
+  tools/pinned.sh actionlint
 }
 
 "lint_$1" "${@:2}"

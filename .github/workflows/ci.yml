@@ -23,17 +23,15 @@ jobs:
         with:
           fetch-depth: 0  # clang-tidy compares with an earlier commit
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Merge gate
         if: github.event_name == 'push' || github.event_name == 'pull_request'
         timeout-minutes: 60
         env:
           BOOKSTORE_LINT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: .ci/run
-      - name: Install micromamba for the suite stripe
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
       - name: Nightly suites
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: .ci/nightly

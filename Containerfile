@@ -77,9 +77,11 @@ COPY --from=libraries /rootfs/ /
 COPY --from=compile /out/model/ /usr/share/bookstore/model/
 COPY --from=compile /out/programs/ /
 ARG REVISION
+# The output of `tools/release.sh version`.
+ARG VERSION
 LABEL org.opencontainers.image.title="bookstore" \
       org.opencontainers.image.description="The services and command-line tools of the bookstore checkout platform" \
-      org.opencontainers.image.version="0.1.0" \
+      org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}" \
       org.opencontainers.image.licenses="Apache-2.0"
 ENV PATH=/usr/bin:/usr/libexec/bookstore

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # build.sh BUILD POSTGRES_VERSION PGVECTOR_LICENCE OUT: packs a finished build, its debug symbols and the installed
 # pgvector as three .deb files in OUT. `./bookstore package deb` calls it.
-# DPKG_DEB_COMPRESSOR_TYPE selects the compression.
+# DPKG_DEB_COMPRESSOR_TYPE selects the compression. A release sets DEB_VERSION, to omit the commit from the version.
 set -euo pipefail
 shopt -s inherit_errexit
 umask 022
@@ -88,7 +88,7 @@ Description: vector similarity search for PostgreSQL
 FIELDS
 }
 
-VERSION=$(package_version)
+VERSION=${DEB_VERSION:-$(package_version)}
 mkdir -p -- "$OUT"
 pack_programs
 pack_debug_symbols

@@ -4,15 +4,13 @@ import re
 import tarfile
 
 import pytest
-from conftest import ROOT
-from images import podman
+from images import VERSION, podman
 
 SERVICES = ["orchestrator", "order_executor", "payment", "inventory", "fraud_detection", "transaction_verification",
             "suggestions"]
 PROGRAMS = {"usr/bin/bookstore", "usr/bin/bookstorectl"} | {f"usr/libexec/bookstore/{name}" for name in SERVICES}
 CONFINED = ["--network=none", "--read-only", "--read-only-tmpfs=false", "--cap-drop=all",
             "--security-opt=no-new-privileges"]
-VERSION = re.search(r"project\(bookstore VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
 
 
 def inspect(image):

@@ -23,6 +23,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 CACHE = ROOT / ".cache" / "podman"
 RUN = pathlib.Path("/run/bookstore-podman") / hashlib.sha256(bytes(ROOT)).hexdigest()[:8]
 BASE_IMAGE = "localhost/bookstore-base:test"
+VERSION = subprocess.check_output([ROOT / "tools" / "release.sh", "version"], text=True).strip()
 
 # These settings let Podman run where root is confined: without CAP_SYS_RESOURCE or systemd, and with cgroup v1.
 CONTAINERS_CONF = f"""
@@ -96,11 +97,16 @@ def _make_base_image():
                archive, BASE_IMAGE)
 
 
-def build(tag, *options):
-    """Builds the Containerfile on the locally made base image, with further options of `podman build`."""
+def local_options():
+    """Makes the base image if it is missing, and returns the options with which `podman build` uses it."""
     if not _exists(BASE_IMAGE):
         _make_base_image()
-    podman("build", "--layers", "--network=host", "--pull=never", f"--build-arg=BASE_IMAGE={BASE_IMAGE}",
+    return ["--layers", "--network=host", "--pull=never", f"--build-arg=BASE_IMAGE={BASE_IMAGE}"]
+
+
+def build(tag, *options):
+    """Builds the Containerfile on the locally made base image, with further options of `podman build`."""
+    podman("build", *local_options(), f"--build-arg=VERSION={VERSION}",
            "--file", ROOT / "Containerfile", "--tag", tag, *options, ROOT, stdout=sys.stderr)
 
 
@@ -125,12 +131,19 @@ def _build_lock():
         yield
 
 
-def build_images():
-    """Builds both images and returns their names. Unchanged layers are reused."""
-    images = Images()
+@contextlib.contextmanager
+def compile_stage():
+    """Yields a folder that replaces the stage `compile`. No other build runs meanwhile."""
     with _build_lock(), tempfile.TemporaryDirectory(dir=CACHE) as stage:
         subprocess.run([ROOT / "bookstore", "package", "tree", f"{stage}/out/programs", "--preset=release"], check=True)
         subprocess.run([ROOT / "deploy" / "image" / "split_tree.sh", f"{stage}/out"], check=True)
+        yield stage
+
+
+def build_images():
+    """Builds both images and returns their names. Unchanged layers are reused."""
+    images = Images()
+    with compile_stage() as stage:
         _build_if_changed(images.bookstore, [pathlib.Path(stage), ROOT / "deploy" / "image"],
                           f"--build-context=compile={stage}")
         _build_if_changed(images.postgres, [ROOT / "deploy" / "postgres", *sorted(ROOT.glob("tools/pgvector.*"))],

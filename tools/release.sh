@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# The steps of .github/workflows/release.yml.
+set -euo pipefail
+shopt -s inherit_errexit
+ROOT=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)
+# shellcheck source=tools/log.sh
+source "$ROOT/tools/log.sh"
+
+VERSION=$(sed -n 's/^project(bookstore VERSION \([^ ]*\).*/\1/p' "$ROOT/CMakeLists.txt")
+readonly VERSION CHART=$ROOT/deploy/helm/bookstore
+
+usage() {
+  cat >&2 <<'TEXT'
+Usage: tools/release.sh STEP
+  version                          Print the version, which CMakeLists.txt defines.
+  check [TAG]                      Check that the chart, the changelog and TAG have that version.
+  packages DIR [OPTION...]         Build the Debian packages, with options of `./bookstore package`.
+  images DIR REGISTRY [OPTION...]  Build and push both images, with options of `podman build`.
+  chart DIR REGISTRY [OPTION...]   Pack and push the chart, with options of `helm push`.
+  publish DIR                      Write SHA256SUMS and create the GitHub release.
+DIR collects the files of the release. REGISTRY is HOST/OWNER.
+TEXT
+  exit 64
+}
+
+changelog_entry() { awk -v version="$VERSION" '/^## / { inside = $2 == version; next } inside' "$ROOT/CHANGELOG.md"; }
+
+step_version() { echo "$VERSION"; }
+
+step_check() {
+  local field
+  [[ ${1-v$VERSION} == "v$VERSION" ]] || die "the tag is '$1', but CMakeLists.txt has the version $VERSION"
+  # Helm cannot read the version from another file, and the chart must be installable from a clone.
+  for field in version appVersion; do
+    grep -qxF "$field: $VERSION" "$CHART/Chart.yaml" || die "Chart.yaml needs '$field: $VERSION'"
+  done
+  [[ -n $(changelog_entry) ]] || die "CHANGELOG.md needs the section '## $VERSION'"
+}
+
+step_packages() {
+  local file
+  DEB_VERSION=$VERSION "$ROOT/bookstore" package deb "$@"
+  # GitHub replaces a tilde in a file's name, which would then differ from the name in SHA256SUMS.
+  cd -- "$1"
+  for file in *~*.deb; do mv -- "$file" "${file//\~/.}"; done
+}
+
+step_images() {
+  local target revision
+  local -A images=([bookstore]=$2/bookstore:$VERSION [postgres]=$2/bookstore-postgres:$VERSION)
+  revision=$(git -C "$ROOT" rev-parse --short HEAD)
+  make_folder "$1"
+  # Nothing is pushed unless both builds succeed.
+  for target in bookstore postgres; do
+    podman build --file "$ROOT/Containerfile" --target "$target" --tag "${images[$target]}" \
+      --build-arg "VERSION=$VERSION" --build-arg "REVISION=$revision" "${@:3}" "$ROOT"
+  done
+  for target in bookstore postgres; do
+    podman push --digestfile "$WORK/digest" "${images[$target]}" >&2
+    echo "${images[$target]}@$(<"$WORK/digest")"
+  done >"$1/images.txt"
+}
+
+# The published chart uses the published images by default.
+step_chart() {
+  cp -r -- "$CHART" "$WORK/bookstore"
+  sed -i -e "/^image:/,/repository:/ s|repository:.*|repository: $2/bookstore|" \
+    -e "/^postgres:/,/repository:/ s|repository:.*|repository: $2/bookstore-postgres|" "$WORK/bookstore/values.yaml"
+  "$ROOT/tools/pinned.sh" helm package "$WORK/bookstore" --destination "$1"
+  "$ROOT/tools/pinned.sh" helm push "$1/bookstore-$VERSION.tgz" "oci://$2/charts" "${@:3}"
+}
+
+step_publish() {
+  local files=https://github.com/${GITHUB_REPOSITORY:?must be OWNER/NAME}/blob/v$VERSION
+  (cd -- "$1" && sha256sum -- *.deb "bookstore-$VERSION.tgz" images.txt >SHA256SUMS)
+  # The relative links of the changelog become links to the tagged files.
+  changelog_entry | sed -E "s|\]\(([^):]+)\)|]($files/\1)|g" |
+    gh release create "v$VERSION" --verify-tag --title "Bookstore $VERSION" --notes-file - "$1"/*
+}
+
+case ${1-} in
+  version | check) ;;
+  packages | publish) (($# >= 2)) || usage ;;
+  images | chart) (($# >= 3)) || usage ;;
+  *) usage ;;
+esac
+WORK=$(mktemp -d)
+trap 'rm -rf -- "$WORK"' EXIT
+"step_$1" "${@:2}"

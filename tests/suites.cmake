@@ -99,6 +99,8 @@ suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pyt
   COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL
   COMMAND ${pytest} tests/system/test_pages.py SLICE --slice)
+suite_test(NAME compatibility SUITE upgrade BUILDS apps PACKAGES python3-pytest xz-utils SERIAL
+  COMMAND ${pytest} -rs tests/system/test_compatibility.py SLICE --slice)
 suite_test(NAME rolling_upgrade SUITE upgrade BUILDS apps bookstore_bench order_executor_ahead SERIAL
   COMMAND sh -c [[python3 tests/upgrade/rolling_upgrade.py "$1" "$2" --model "$BOOKSTORE_MODEL_DIR"]] sh
           "${CMAKE_BINARY_DIR}/bin" $<TARGET_FILE:order_executor_ahead>)
@@ -109,7 +111,7 @@ list(TRANSFORM standalone REPLACE ".+" "tests/system/deploy/test_\\0.py")
 suite_test(NAME standalone SUITE standalone BUILDS apps bookstore_bench SERIAL
   PACKAGES python3-pytest python3-venv python3-yaml iproute2
   COMMAND ${pytest} ${standalone})
-foreach(name IN ITEMS image compose debian)
+foreach(name IN ITEMS image compose debian release)
   suite_test(NAME package_${name} SUITE packages BUILDS apps SERIAL
     PACKAGES python3-pytest python3-venv mmdebstrap systemd-container podman runc catatonit netavark aardvark-dns
              iproute2 iptables
@@ -140,6 +142,7 @@ suite_test(NAME lint_scripts SUITE lint PACKAGES shellcheck COMMAND tools/lint.s
 suite_test(NAME lint_web SUITE lint COMMAND tools/lint.sh web)
 suite_test(NAME lint_alerts SUITE lint COMMAND tools/promtool.sh test rules data/alerts_test.yml)
 suite_test(NAME lint_workflows SUITE lint COMMAND tools/lint.sh workflows)
+suite_test(NAME lint_version SUITE lint COMMAND tools/release.sh check)
 suite_test(NAME headers SUITE headers
   COMMAND ${CMAKE_COMMAND} --build "${CMAKE_BINARY_DIR}" --target all_verify_interface_header_sets)
 

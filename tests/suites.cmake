@@ -100,7 +100,7 @@ suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pyt
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL
   COMMAND ${pytest} tests/system/test_pages.py SLICE --slice)
 suite_test(NAME compatibility SUITE upgrade BUILDS apps PACKAGES python3-pytest xz-utils SERIAL
-  COMMAND ${pytest} -rs tests/system/test_compatibility.py SLICE --slice)
+  COMMAND ${pytest} tests/system/test_compatibility.py SLICE --slice)
 suite_test(NAME rolling_upgrade SUITE upgrade BUILDS apps bookstore_bench order_executor_ahead SERIAL
   COMMAND sh -c [[python3 tests/upgrade/rolling_upgrade.py "$1" "$2" --model "$BOOKSTORE_MODEL_DIR"]] sh
           "${CMAKE_BINARY_DIR}/bin" $<TARGET_FILE:order_executor_ahead>)

@@ -12,7 +12,23 @@ permissions:
   contents: read
 
 jobs:
+  # The nightly suites together exceed the time limit of a job.
+  plan:
+    runs-on: ubuntu-latest
+    outputs:
+      commands: ${{ steps.nightly.outputs.commands || '[".ci/run"]' }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: nightly
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: .ci/nightly --list | jq -Rnr '"commands=\([".ci/nightly " + inputs])"' >>"$GITHUB_OUTPUT"
+
   test:
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        command: ${{ fromJSON(needs.plan.outputs.commands) }}
     runs-on: ubuntu-latest
     timeout-minutes: 360
     container:
@@ -26,15 +42,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Merge gate
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-        timeout-minutes: 60
+      - run: ${{ matrix.command }}
         env:
           BOOKSTORE_LINT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
-        run: .ci/run
-      - name: Nightly suites
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/nightly
 
   ubuntu:
     name: README commands on Ubuntu, with the conda-forge toolchain

@@ -7,6 +7,9 @@ on:
 permissions:
   contents: read
 
+env:
+  REGISTRY_HOST: ${{ vars.REGISTRY_HOST }}
+
 jobs:
   packages:
     runs-on: ubuntu-latest
@@ -17,6 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: ': "${REGISTRY_HOST:?set this repository variable; see CONTRIBUTING.md}"'
       - run: tools/release.sh check "$GITHUB_REF_NAME"
       - run: ./bookstore test
       - run: tools/release.sh packages build/assets
@@ -47,10 +51,10 @@ jobs:
         env:
           TOKEN: ${{ github.token }}
         run: |
-          podman login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-          tools/pinned.sh helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-      - run: tools/release.sh images build/assets "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}"
-      - run: tools/release.sh chart build/assets "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}"
+          podman login "$REGISTRY_HOST" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          tools/pinned.sh helm registry login "$REGISTRY_HOST" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+      - run: tools/release.sh images build/assets "$REGISTRY_HOST/${GITHUB_REPOSITORY_OWNER,,}"
+      - run: tools/release.sh chart build/assets "$REGISTRY_HOST/${GITHUB_REPOSITORY_OWNER,,}"
       - run: tools/release.sh publish build/assets
         env:
           GH_TOKEN: ${{ github.token }}

@@ -1,11 +1,10 @@
-// Regenerates the screenshots in docs/pictures from a platform that runs with `up --fault-injection`: npm run
-// pictures
+// `npm run pictures` regenerates docs/pictures from a platform that runs with `up --fault-injection`.
 import test from 'node:test';
 import { postFaultAction, faultState, signIn } from './operator.js';
 import { buy, hasHeading, toCheckout, visit } from './shopper.js';
 
 const FOLDER = new URL('../../docs/pictures/', import.meta.url).pathname;
-const SCREEN = { width: 1280, height: 860 };
+const SCREEN = { width: 1280, height: 720 };
 const LONG = { timeout: 300_000 };
 
 // Takes a screenshot once images and fonts have loaded.
@@ -23,17 +22,19 @@ test('shop home page', async (t) => {
 });
 
 test('order timeline', async (t) => {
-  const page = await toCheckout(t);
+  // Without the tests' forwarded private address, about which the console would warn.
+  const page = await toCheckout(t, { options: { extraHTTPHeaders: {} } });
   await buy(page).click();
   await hasHeading(page, 'Paid, and ready to go out.');
   const consolePage = await signIn(t, { viewport: { ...SCREEN, height: 1000 } });
   await consolePage.goto(`/console${new URL(page.url()).pathname}`);
   await consolePage.getByRole('listbox').press('Home');
   for (let i = 0; i < 6; i++) await consolePage.getByRole('listbox').press('ArrowDown');
+  await consolePage.getByText('Attempt 1: completed.').evaluate((heading) => scrollBy(0, heading.getBoundingClientRect().top - 16));
   await screenshot(consolePage, 'console-order');
 });
 
-test('leader failure under load', LONG, async (t) => {
+test('overview, and leader failure under load', LONG, async (t) => {
   const page = await signIn(t, { viewport: { width: 1440, height: 960 } });
   await page.getByRole('link', { name: 'System' }).click();
   await page.locator('.row.lead').waitFor();
@@ -43,6 +44,10 @@ test('leader failure under load', LONG, async (t) => {
     while ((await faultState(page)).orders.accepted < before + more) await page.waitForTimeout(500);
   };
   await waitForOrders(500);
+  const overview = await signIn(t, { viewport: SCREEN });
+  await overview.getByRole('heading', { name: 'Bestsellers' }).waitFor();
+  await screenshot(overview, 'console-overview');
+  await overview.close();
   const leader = await page.locator('.row.lead b').first().textContent();
   await postFaultAction(page, { action: 'freeze', process: leader });
   await page.locator('.row.down').waitFor();

@@ -1,4 +1,4 @@
-"""Runs the commands that the README and the operations runbook document."""
+"""Runs the commands that the README, the guided tour and the operations runbook document."""
 import json
 import re
 import shutil
@@ -73,3 +73,36 @@ def test_policy_file_and_breaker_override_survive_a_restart(platform):
     while not re.search(r"orchestrator is degraded: .*mine\.json", platform.run("status", check=False)):
         assert time.monotonic() < deadline, "status does not report the invalid policy"
     place_readme_order(platform)
+
+
+def test_experiments_of_the_tour_show_what_it_describes(platform):
+    start, *experiments, stop = re.findall(r"^```sh\n(.*)\n```", (ROOT / "docs/tour.md").read_text(), re.MULTILINE)
+    assert start == "./bookstore up --detach --fault-injection --state var-tour --http 8090"
+    assert stop == "./bookstore down --state var-tour"
+    platform.up("--fault-injection")
+    validation, clocks, breaker, election, queue = (
+        subprocess.check_output([*command.split(), "--state", platform.state], cwd=ROOT, text=True)
+        for command in experiments)
+    print(validation, clocks, breaker, election, queue, sep="\n")
+
+    assert "422 billing_invalid" in validation and "Init failed CANCELLED" in validation and "CheckCard" not in validation
+
+    clock = {event: json.loads(vector) for vector, event in re.findall(r"(\[.*\]) +\S+ +(.*)", clocks)}
+
+    def before(first, second):
+        return all(a <= b for a, b in zip(clock[first], clock[second]))
+
+    assert not before("billing checked", "scored") and not before("scored", "billing checked")
+    assert before("billing checked", "send Tokenise") and before("scored", "send Tokenise")
+    assert before("send Tokenise", "send Seal reply")
+
+    assert re.search(r"keywords only +breaker: open.*breaker: half_open.*breaker: closed\n$", breaker, re.DOTALL)
+
+    (old_term, old_leader), (new_term, new_leader), _ = re.findall(r"term (\d+):.*(\d) leader", election)
+    assert int(new_term) > int(old_term) and new_leader != old_leader and "order is completed" in election
+
+    # economy-1 is the oldest order, so a tenth dispatch may take it early. Rows of one transaction have equal times.
+    completed = {name: at for at, name in re.findall(r"(\S+) completed (\S+)", queue)}
+    times = [completed[name] for name in ("express-1", "express-2", "standard-1", "standard-2", "economy-2")]
+    assert times == sorted(times) and times[0] < times[-1]
+    platform.run("audit")

@@ -140,6 +140,7 @@ suite_test(NAME lint_tidy SUITE lint PACKAGES clang-tidy-22 SERIAL COMMAND tools
 bookstore_command_test(NAME tidy LABELS tidy PACKAGES clang-tidy-22 SERIAL TIMEOUT 10800 COMMAND tools/lint.sh tidy)
 suite_test(NAME lint_scripts SUITE lint PACKAGES shellcheck COMMAND tools/lint.sh scripts)
 suite_test(NAME lint_web SUITE lint COMMAND tools/lint.sh web)
+suite_test(NAME lint_docs SUITE lint PACKAGES python3-venv COMMAND tools/docs.sh build)
 suite_test(NAME lint_alerts SUITE lint COMMAND tools/promtool.sh test rules data/alerts_test.yml)
 suite_test(NAME lint_workflows SUITE lint COMMAND tools/lint.sh workflows)
 suite_test(NAME lint_version SUITE lint COMMAND tools/release.sh check)

@@ -50,13 +50,36 @@ TEST(Docs, StateDiagramMatchesTransitionTable) {
 std::vector<std::string> pages() {
   std::vector<std::string> all = {"README.md", "CONTRIBUTING.md", "THIRD_PARTY.md", "src/README.md",
                                   "tests/README.md"};
-  for (const std::string folder : {"docs/", "docs/runbook/"}) {
+  for (const std::string folder : {"docs/", "docs/deploy/", "docs/runbook/"}) {
     for (const auto& entry : std::filesystem::directory_iterator(kRoot / folder)) {
       if (entry.path().extension() == ".md")
         all.push_back(folder + entry.path().filename().string());
     }
   }
   return all;
+}
+
+TEST(Docs, PagesForUsersCiteNoCommitsOrInternalGoals) {
+  // A hash has a digit and a letter. Longer strings than 12, except whole hashes, are example ids.
+  const std::regex internal_pattern(
+      R"(\b((?=[a-f]*\d)(?=\d*[a-f])([0-9a-f]{7,12}|[0-9a-f]{40})|[Gg]oals?|[Ii]ssue #?\d+)\b)");
+  for (const std::string& page : pages()) {
+    if (page != "README.md" && !page.starts_with("docs/")) continue;
+    const std::string text = read(page);
+    std::smatch match;
+    EXPECT_FALSE(std::regex_search(text, match, internal_pattern)) << page << ": " << match.str();
+  }
+}
+
+TEST(Docs, AdrIndexListsAllButSupersededRecords) {
+  const std::string index = read("docs/adr/README.md");
+  for (const auto& entry : std::filesystem::directory_iterator(kRoot / "docs/adr")) {
+    const std::string name = entry.path().filename();
+    if (name == "README.md") continue;
+    const bool superseded = read(entry.path()).find("Superseded by") != std::string::npos;
+    const bool listed = index.find(name) != std::string::npos;
+    EXPECT_NE(listed, superseded) << name;
+  }
 }
 
 TEST(Docs, ReferencedFilesExist) {

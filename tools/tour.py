@@ -101,8 +101,9 @@ def breaker(shop):
     def search():
         start = time.monotonic()
         # A new query each time, so that no cache responds.
-        result = shop.request(f"/v1/books?q=sea+voyage+{uuid.uuid4().hex[:6]}")[1]
-        return f"{(time.monotonic() - start) * 1000:5.0f} ms, {'keywords only' if result['degraded'] else 'full search'}"
+        status, result = shop.request(f"/v1/books?q=sea+voyage+{uuid.uuid4().hex[:6]}")
+        outcome = f"error {status}" if status != 200 else "keywords only" if result["degraded"] else "full search"
+        return f"{(time.monotonic() - start) * 1000:5.0f} ms, {outcome}"
 
     def search_and_read_state(count):
         with concurrent.futures.ThreadPoolExecutor(count) as pool:

@@ -88,7 +88,12 @@ def validation(shop):
 
 
 def clocks(shop):
-    events = shop.events(shop.completed(shop.checkout())["id"])
+    # On a busy host, verification can reply before the call to fraud detection is sent, which orders the two checks.
+    def concurrent_checks(events):
+        return any(event["event"] == "scored" and "verification" not in event["clock"] for event in events)
+
+    events = wait_for("an order with concurrent checks", lambda: shop.events(shop.completed(shop.checkout())["id"]),
+                      concurrent_checks)
     hosts = [events[0]["host"], "verification", "fraud", "suggestions"]
     print(f"clock: [{', '.join(hosts)}]")
     for event in events:

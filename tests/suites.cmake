@@ -98,7 +98,9 @@ suite_test(NAME shelf SUITE fulfilment BUILDS apps SERIAL PACKAGES python3-pytes
 suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv
   COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL
-  COMMAND ${pytest} tests/system/test_pages.py SLICE --slice)
+  COMMAND ${pytest} tests/system/test_pages.py ARGUMENTS -k "not browsers.test.js" SLICE --slice)
+suite_test(NAME browsers SUITE pages BUILDS apps PACKAGES python3-pytest chromium firefox-esr SERIAL
+  COMMAND ${pytest} tests/system/test_pages.py -k browsers.test.js)
 suite_test(NAME compatibility SUITE upgrade BUILDS apps PACKAGES python3-pytest xz-utils SERIAL
   COMMAND ${pytest} tests/system/test_compatibility.py SLICE --slice)
 suite_test(NAME rolling_upgrade SUITE upgrade BUILDS apps bookstore_bench order_executor_ahead SERIAL

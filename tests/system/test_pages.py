@@ -9,6 +9,7 @@ def pytest_generate_tests(metafunc):
     files = sorted(path.name for path in PAGES.glob("*.test.js"))
     if metafunc.config.getoption("slice"):
         files.remove("layout.test.js")  # It takes several times as long as most other files.
+        files.remove("browsers.test.js")  # It needs Firefox.
         files = files[int(metafunc.config.getoption("seed")) % 4::4]
     metafunc.parametrize("file", files)
 

@@ -107,7 +107,9 @@ void place_orders(const platform::Endpoints& endpoints, Responses& responses) {
 
 TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
   const char* model = std::getenv("BOOKSTORE_MODEL_DIR");
-  if (model == nullptr) GTEST_SKIP() << "BOOKSTORE_MODEL_DIR is not set";
+  if (model == nullptr)
+    GTEST_SKIP()
+        << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
   const TestPlatform platform(model);
   ASSERT_TRUE(platform.started());
   const auto endpoints = platform::running_endpoints(platform.state());

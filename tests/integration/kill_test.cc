@@ -96,7 +96,8 @@ class ServiceKill : public RunningPlatform, public ::testing::WithParamInterface
 TEST_P(ServiceKill, ErrorsAreRetryableAndCheckoutsResume) {
   const Victim victim = GetParam();
   if (victim.service == std::string("suggestions") && !platform().has_suggestions()) {
-    GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
+    GTEST_SKIP()
+        << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
   }
   ASSERT_TRUE(order_completes());
   ResponseLog responses;

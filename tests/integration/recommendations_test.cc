@@ -16,7 +16,9 @@ class Recommendations : public RunningPlatform {
   void SetUp() override {
     RunningPlatform::SetUp();
     if (IsSkipped() || HasFatalFailure()) return;
-    if (!platform().has_suggestions()) GTEST_SKIP() << "no model";
+    if (!platform().has_suggestions())
+      GTEST_SKIP()
+          << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
     client_ = std::make_unique<http::Client>("127.0.0.1", platform().endpoints().http_port,
                                              platform().clock());
   }

@@ -61,10 +61,15 @@ class Golden : public testing::Test {
  protected:
   void SetUp() override {
     const auto folder = find_folder("BOOKSTORE_GOLDEN", {"../shared/golden"}, "embeddings.jsonl");
-    if (!folder) GTEST_SKIP() << "no golden vectors: BOOKSTORE_GOLDEN is not set";
+    if (!folder) {
+      GTEST_SKIP() << "set BOOKSTORE_GOLDEN to a folder with embeddings.jsonl, made with the "
+                      "Python package sentence-transformers; see tests/README.md#outside-data";
+    }
     const auto model_folder =
         find_folder("BOOKSTORE_MODEL_DIR", {".cache/model", "var/model"}, "model.safetensors");
-    if (!model_folder) GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
+    if (!model_folder)
+      GTEST_SKIP()
+          << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
     model_folder_ = *model_folder;
     auto model = Model::load(model_folder_);
     ASSERT_TRUE(model.ok()) << model.status();

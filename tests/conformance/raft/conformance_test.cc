@@ -11,7 +11,10 @@ namespace {
 
 TEST(Conformance, AllEtcdScriptsPass) {
   const auto folder = default_folder(BOOKSTORE_SOURCE_DIR);
-  if (!std::filesystem::exists(folder)) GTEST_SKIP() << "no scripts in " << folder;
+  if (!std::filesystem::exists(folder)) {
+    GTEST_SKIP() << "set BOOKSTORE_RAFT_CONFORMANCE to a folder with the test scripts of "
+                    "https://github.com/etcd-io/raft; see tests/README.md#outside-data";
+  }
   const Results results = run_folder(folder);
   std::ostringstream table;
   print_table(results, table);

@@ -8,11 +8,10 @@ import sys
 import pytest
 
 from conftest import ROOT, bookstore_command
+from outside_data import DATA, needs_goodbooks, needs_retail
 
 sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
 from shop_client import checkout, checkout_body, finished_order, request, sql, wait_for
-
-DATA = ROOT.parent / "shared" / "ranking" / "data"
 
 
 def documented(heading):
@@ -26,9 +25,10 @@ def run(shop, *words):
     return subprocess.run([*bookstore_command(), *map(str, words), "--state", shop.state], capture_output=True, text=True)
 
 
-@pytest.mark.skipif(not DATA.is_dir(), reason="the data sets are absent")
-@pytest.mark.parametrize("command, ndcg_min, coverage_min", [(0, 0.18, 0.25), (1, 0.125, 0), (2, 0.115, 0)],
-                         ids=["books", "small", "retail"])
+@pytest.mark.parametrize("command, ndcg_min, coverage_min", [
+    pytest.param(0, 0.18, 0.25, id="books", marks=needs_goodbooks),
+    pytest.param(1, 0.125, 0, id="small", marks=needs_goodbooks),
+    pytest.param(2, 0.115, 0, id="retail", marks=needs_retail)])
 def test_fitted_weights_reach_the_target_and_beat_the_baselines(bookstore, tmp_path, command, ndcg_min, coverage_min):
     words = [word.replace("DATA", str(DATA)).replace("docs/images", str(tmp_path))
              for word in documented("Measured quality")[command]]

@@ -9,10 +9,9 @@ import subprocess
 import pytest
 
 from conftest import ROOT, bookstore_command
+from outside_data import DATA, needs_handbook, needs_retail
 from recovery_shop import checkout_request, http, sql, wait_for
 
-DATA = ROOT.parent / "shared" / "ranking" / "data"
-needs_data = pytest.mark.skipif(not DATA.is_dir(), reason="the outside data sets are absent")
 CATALOGUE = ("id,title,authors,price_minor,currency,stock\n"
              "bk_cheap,A Paperback,A. Writer,940,EUR,10000\nbk_dear,An Atlas,A. Writer,15000,EUR,10000\n")
 
@@ -33,7 +32,7 @@ def documented_commands(heading, **placeholders):
     return [shlex.split(line, comments=True)[1:] for line in block.splitlines()]
 
 
-@needs_data
+@needs_handbook
 def test_trained_model_on_the_handbook_protocol_reaches_the_targets(tmp_path):
     _, command = documented_commands("Results on outside data", DATA=DATA)
     report = json.loads(run(*(word.replace("docs/images", str(tmp_path)) for word in command), "--json"))
@@ -48,7 +47,7 @@ def test_trained_model_on_the_handbook_protocol_reaches_the_targets(tmp_path):
     assert sorted(file.name for file in tmp_path.iterdir()) == ["fraud-thresholds.svg", "fraud.svg"]
 
 
-@needs_data
+@needs_handbook
 def test_trained_model_beats_plain_regression_over_all_weeks():
     command, _ = documented_commands("Results on outside data", DATA=DATA)
     report = json.loads(run(*command, "--json"))
@@ -59,7 +58,7 @@ def test_trained_model_beats_plain_regression_over_all_weeks():
     assert report["range"]["mean"]["good_held"] <= 1500
 
 
-@needs_data
+@needs_handbook
 @pytest.mark.parametrize("first_day, held_without_rules", [("2018-07-21", 1279), ("2018-07-29", 846)])
 def test_rules_hold_few_good_orders_when_the_first_labels_pass_30_days(first_day, held_without_rules):
     command, _ = documented_commands("Results on outside data", DATA=DATA)
@@ -67,7 +66,7 @@ def test_rules_hold_few_good_orders_when_the_first_labels_pass_30_days(first_day
     assert report["candidate"]["good_held"] <= 1.25 * held_without_rules
 
 
-@needs_data
+@needs_retail
 def test_default_rules_hold_few_real_orders():
     report = json.loads(run("fraud", "backtest", "--events", DATA / "retail-orders.csv.gz", "--json"))
     assert report["orders"] == 18402

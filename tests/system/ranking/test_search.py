@@ -9,12 +9,12 @@ import urllib.parse
 import pytest
 
 from conftest import ROOT, temporary_platform
+from outside_data import DATA, needs_queries
 
 sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
 from shop_client import request, sql, wait_for
 
 ENGLISH, FOREIGN = (ROOT / "bench" / "search" / name for name in ("queries.tsv", "multilingual.tsv"))
-DATA = ROOT.parent / "shared" / "ranking" / "data"
 FARM_QUERY, ANIMAL_FARM = "Tiere übernehmen einen Bauernhof", "bk_0132"
 GUIDE = re.findall(r"^```sh\n(.*?)^```", (ROOT / "docs" / "search.md").read_text(), re.DOTALL | re.MULTILINE)
 TURN_ON, TURN_OFF, MEASURE = GUIDE
@@ -101,7 +101,7 @@ def test_http_api_ranks_foreign_queries_like_the_benchmark_and_rejects_most_nons
     assert sum(scores) / len(scores) == pytest.approx(reported)
 
 
-@pytest.mark.skipif(not (DATA / "queries.tsv").exists(), reason="the outside queries are absent")
+@needs_queries
 def test_outside_foreign_queries_reach_target_with_command_of_guide(shop, tmp_path, monkeypatch):
     monkeypatch.chdir(ROOT)
     command = MEASURE.replace("DATA", str(DATA)).replace("docs/images", str(tmp_path)).rstrip() + " --json"

@@ -10,11 +10,12 @@ import urllib.parse
 import pytest
 
 from conftest import ROOT
+from outside_data import DATA, needs_goodbooks
 
 sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
 from shop_client import checkout, checkout_body, request, sql, wait_for
 
-GOODBOOKS = ROOT.parent / "shared" / "ranking" / "data" / "goodbooks-books.csv.gz"
+GOODBOOKS = DATA / "goodbooks-books.csv.gz"
 with open(ROOT / "data" / "catalogue.csv", newline="") as sample_file:
     SAMPLE = {book["id"]: book for book in csv.DictReader(sample_file)}
 
@@ -75,8 +76,6 @@ def test_documented_commands_exclude_a_book_until_it_is_included(shop):
 @pytest.fixture(scope="module")
 def books(shop, tmp_path_factory):
     """Imports the goodbooks titles."""
-    if not GOODBOOKS.exists():
-        pytest.skip("the goodbooks-10k titles are absent")
     tmp_path = tmp_path_factory.mktemp("goodbooks")
     with gzip.open(GOODBOOKS, "rt", newline="") as source:
         books = {"gb_" + book["book"]: book for book in csv.DictReader(source)}
@@ -88,6 +87,7 @@ def books(shop, tmp_path_factory):
     return books
 
 
+@needs_goodbooks
 def test_half_typed_titles_come_first(shop, books, pytestconfig):
     def words(title):
         return re.sub(r"\W+", " ", title.lower()).strip()
@@ -103,6 +103,7 @@ def test_half_typed_titles_come_first(shop, books, pytestconfig):
     assert len(missed) <= 6
 
 
+@needs_goodbooks
 def test_titles_without_subjects_lead_only_to_their_author_or_series_and_not_to_their_sets(shop, books):
     def offered(title):
         book_id = next(key for key, book in books.items() if book["title"].startswith(title))

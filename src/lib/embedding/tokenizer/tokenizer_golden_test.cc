@@ -26,7 +26,9 @@ std::vector<TokenId> read_ids(const json::Value& value) {
 // gives different ids. `tools/reference_tokenizer.py --cases` fills in the ids.
 TEST(TokenizerGolden, AllCasesMatchReferenceIds) {
   const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
-  if (folder == nullptr) GTEST_SKIP() << "no vocabulary: BOOKSTORE_MODEL_DIR is not set";
+  if (folder == nullptr)
+    GTEST_SKIP()
+        << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
   const auto files = ModelFiles::open(folder);
   ASSERT_TRUE(files.ok()) << files.status();
   ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok())

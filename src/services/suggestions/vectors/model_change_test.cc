@@ -224,7 +224,9 @@ TEST_F(ModelChange, IndexerPausesWhileImportHoldsLease) {
 
 TEST(PreviousModel, DefaultModelKeepsItsPinnedRevision) {
   const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
-  if (folder == nullptr) GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
+  if (folder == nullptr)
+    GTEST_SKIP()
+        << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
   const auto pinned = embedding::Model::load(folder);
   ASSERT_TRUE(pinned.ok()) << pinned.status();
   const base::SystemClock clock;

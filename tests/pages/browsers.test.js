@@ -25,7 +25,10 @@ async function purchase(page, checkStep) {
   await page.getByRole('link', { name: 'Check out' }).waitFor();
   await checkStep('4-cart');
   await page.getByRole('link', { name: 'Check out' }).click();
-  await fillIn(page, newShopper());
+  const { Country, ...typed } = newShopper();
+  await fillIn(page, { Country });
+  // Over BiDi, fill() assigns the value from a script, which React ignores.
+  for (const [label, value] of Object.entries(typed)) await page.getByLabel(label).pressSequentially(value);
   await waitForTotal(page);
   const [total] = /Total €[\d.]+/.exec(await totalsText(page));
   await checkStep('5-checkout');

@@ -8,6 +8,8 @@ import { chromium } from 'playwright-core';
 
 const BASE_URL = process.env.BOOKSTORE_URL ?? 'http://localhost:8080';
 const executablePath = process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
+// The hash of `body {}`. Playwright inserts this style for a screenshot in Firefox, which reports a violation.
+const SCREENSHOT_STYLE = 'sha256-YjaKGiklmzC6wjXA513HAMmzus8VE61XCOT+SmwNZWA=';
 
 let browser;
 export const launch = (options) => chromium.launch({ executablePath, args: ['--disable-background-networking'], ...options });
@@ -26,7 +28,7 @@ export async function visit(test, path = '/', { kept, before: prepare, using = b
   });
   context.setDefaultTimeout(10_000);
   const pageErrors = [];
-  context.on('weberror', (error) => pageErrors.push(error.error().stack));
+  context.on('weberror', (error) => { if (!error.error().stack?.includes(SCREENSHOT_STYLE)) pageErrors.push(error.error().stack); });
   context.on('console', (message) => { if (message.text().includes('Content Security Policy')) pageErrors.push(message.text()); });
   test.after(async () => {
     await context.close();

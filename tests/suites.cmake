@@ -69,6 +69,8 @@ foreach(suite IN ITEMS chaos cluster)
 endforeach()
 suite_test(NAME slow_host SUITE slow-host BUILDS apps chaos_slow_disk PACKAGES python3-pytest SERIAL
   COMMAND ${pytest} -rA tests/system/test_slow_host.py)
+bookstore_command_test(NAME soak LABELS soak BUILDS apps PACKAGES python3-pytest SERIAL TIMEOUT 4800
+  COMMAND ${pytest} -s --tb=short tests/system/soak)
 suite_test(NAME order_cost SUITE cost BUILDS apps bookstore_bench PACKAGES python3-pytest SERIAL
   COMMAND ${pytest} tests/system/test_order_cost.py SLICE --slice)
 suite_test(NAME recovery SUITE recovery BUILDS apps PACKAGES python3-pytest iproute2 SERIAL

@@ -120,7 +120,7 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
       "Latency is measured from each order's scheduled start, which avoids coordinated omission.\n"
       "Each order is a new shopper buying one copy. Books that are low on stock are restocked\n"
       "through an import. Outcomes are polled from the order rows five times per second.\n"
-      "With a payment method, the response precedes the authorisation and the Raft commit.\n"
+      "The response time includes the authorisation and the Raft commit.\n"
       "The account of one order lists WAL and stored bytes by table and index, commits and RPCs.\n"
       "It includes background writes. The figures by table need the embedded database, and stored\n"
       "bytes a temporary platform.\n"

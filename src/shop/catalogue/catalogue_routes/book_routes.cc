@@ -76,17 +76,16 @@ constexpr api::Route kListBooks{
           "If `true`, returns only books that are in stock."},
          {"group", R"({"type": "string", "enum": ["work"]})",
           "Returns one offer for all copies, formats and editions of a work: an available one if "
-          "possible, "
-          "and a new one before a used one. Omits sold used copies. The counts are of works."},
+          "possible, and a new one before a used one. Omits sold used copies. The counts are of "
+          "works."},
          {"sort", R"({"type": "string",
                       "enum": ["relevance", "title", "-title", "price", "-price", "year", "-year",
                                "newest", "featured"]})",
           "The sort order of the books or search results. A leading `-` reverses it, and `newest` "
           "is an alias of `-year`. `featured` is `newest` with the available books first, or with "
-          "`q` "
-          "`relevance`. Titles sort without a leading article, and break ties. The default, "
-          "`relevance`, puts the "
-          "best match first, or without `q` sorts by title, or by volume if `series` is set."},
+          "`q` `relevance`. Titles sort without a leading article, and break ties. The default, "
+          "`relevance`, puts the best match first, or without `q` sorts by title, or by volume if "
+          "`series` is set."},
          api::page_limit(100, 20, "The maximum number of books per page."),
          {"page", R"({"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1})",
           "The page number, as an alternative to `cursor`. A page past the end is empty."},

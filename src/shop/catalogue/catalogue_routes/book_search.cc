@@ -115,8 +115,8 @@ http::Response page_response(const api::Call& call, const catalogue::BrowseReque
 using KeywordResult = absl::StatusOr<catalogue::KeywordSearch::Result>;
 using SemanticResult = absl::StatusOr<contracts::suggestions::SearchReply>;
 
-constexpr int64_t kFewMatchesMax =
-    400;  // Sorting these costs less than scanning an index for them.
+// Sorting these costs less than scanning an index for them.
+constexpr int64_t kFewMatchesMax = 400;
 constexpr size_t kNearMissesMax = 5;
 constexpr base::DurationMs kSemanticTimeoutMs =
     500;  // After this, only the keyword results are used.

@@ -32,6 +32,18 @@ def test_growing_to_three_members_and_shrinking_keeps_every_order(platform):
 
 
 @pytest.mark.long
+def test_resize_removes_the_leader_and_adds_members_that_kept_their_logs(platform):
+    platform.up()
+    platform.run("cluster", "transfer", 3)
+    for size, quorum in [(1, 1), (1, 1), (3, 2)]:
+        platform.run("cluster", "resize", size)
+        assert platform.json("cluster", "status")["quorum"] == quorum
+    platform.run("cluster", "resize", 5, "--prepare")
+    with pytest.raises(AssertionError):  # Members 4 and 5 do not run.
+        platform.run("cluster", "resize", 5, "--wait", 0)
+
+
+@pytest.mark.long
 def test_up_without_quorum_warns_serves_books_and_removes_no_member(platform):
     platform.up()
     platform.run("down")

@@ -86,8 +86,8 @@ payment:
   resources: {requests: {cpu: 75m, memory: 64Mi}, limits: {memory: 256Mi}}
   autoscaling: {enabled: false, maxReplicas: 3, cpuPercent: 80}
 executor:
-  replicas: 3  # 3 or 5. Choose this and the storage before the first installation.
-  storage: {size: 2Gi, className: ""}
+  replicas: 3  # 3 or 5. Change it with `helm upgrade`, never with `kubectl scale`.
+  storage: {size: 2Gi, className: ""}  # Cannot change after the installation.
   resources: {requests: {cpu: 100m, memory: 128Mi}, limits: {memory: 1Gi}}
 
 # A pod for `kubectl exec deploy/RELEASE-operator -- bookstore audit`. It has the admin token and the database
@@ -96,7 +96,7 @@ operator:
   enabled: false
   resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 1Gi}}
 
-# The migration and `helm test`.
+# The migration, the Jobs that resize the Raft cluster, and `helm test`.
 jobs:
   resources: {requests: {cpu: 50m, memory: 32Mi}, limits: {memory: 256Mi}}
 

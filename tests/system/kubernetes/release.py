@@ -14,6 +14,7 @@ from waiting import wait_for
 
 NAME = "shop"
 CHART = ROOT / "deploy/helm/bookstore"
+WAIT = ["--wait", "--wait-for-jobs", "--timeout=8m"]
 PORTS = {"orchestrator": 8080, "verification": 7101, "fraud": 7102, "suggestions": 7103, "inventory": 7104,
          "payment": 7105}
 STATELESS = list(PORTS)
@@ -84,17 +85,17 @@ class Release:
             if folder.is_dir():
                 self.kubectl("create", "secret", "generic", f"{NAME}-{folder.name}", f"--from-file={folder}")
 
-    def install(self):
-        self.helm("install", NAME, CHART, "--values", self._values, "--wait", "--wait-for-jobs", "--timeout=8m")
+    def install(self, *options):
+        self.helm("install", NAME, CHART, "--values", self._values, *options, *WAIT)
         self.address = (self._service_address("orchestrator"), PORTS["orchestrator"])
 
-    def upgrade(self, *settings, wait=True):
+    def upgrade(self, *settings, wait=True, options=()):
         """Applies the values of the installation and `settings`, which have the form KEY=VALUE."""
         self.helm("upgrade", NAME, CHART, "--values", self._values, *(f"--set={setting}" for setting in settings),
-                  *(["--wait", "--wait-for-jobs", "--timeout=8m"] if wait else []))
+                  *options, *(WAIT if wait else []))
 
     def roll_back(self):
-        self.helm("rollback", NAME, "--wait", "--wait-for-jobs", "--timeout=8m")
+        self.helm("rollback", NAME, *WAIT)
 
     def stock_books(self):
         rows = "".join(f"{book},100000\n" for book in self.books)

@@ -144,7 +144,7 @@ def test_app_version_is_the_version_of_the_programs():
     ("database.password=secret", "'password' not allowed"),
     ("postgres.enabled=true", "choose one database"),
     ("postgres.enabled=true,database.host=,database.caSecret=", "needs postgres.image.repository"),
-    ("executor.replicas=4", "must be one of 3, 5"),
+    *((f"executor.replicas={count}", "must be one of 3, 5") for count in (0, 1, 4, 7)),
     ("executor.autoscaling.enabled=true", "'autoscaling' not allowed"),
     ("payment.replica=3", "'replica' not allowed"),
     ("payment.resources.limits.memory=512m", "/payment/resources/limits/memory"),
@@ -243,7 +243,7 @@ def test_stopped_shop_runs_only_the_database_and_the_operator(helm):
     objects = helm.objects(*BUILT_IN, "--set=stopped=true,payment.autoscaling.enabled=true")
     workloads = [each for kind in ("Deployment", "StatefulSet", "Job") for each in of_kind(objects, kind)]
     running = {each["metadata"]["name"] for each in workloads if each["spec"].get("replicas") != 0}
-    assert running == {"shop-postgres", "shop-operator"}
+    assert running == {"shop-postgres", "shop-operator", "shop-prepare-resize"}  # The hook ends before the shop stops.
     assert not of_kind(objects, "HorizontalPodAutoscaler")
 
 
@@ -261,7 +261,7 @@ def test_pod_monitor_gives_every_service_a_job_that_the_alerts_match(helm):
 def test_network_policies_admit_exactly_the_permitted_callers(helm):
     objects = helm.objects(*BUILT_IN, f"--set-json=networkPolicy.shopFrom={json.dumps([CONTROLLER])}")
     pods = pods_of(objects)
-    pairs = permitted_calls() | {("operator", "orchestrator"), ("test", "orchestrator")}
+    pairs = permitted_calls() | {("operator", "orchestrator"), ("test", "orchestrator"), ("resize", "executor")}
     pairs |= {(name, "postgres") for name, pod in pods.items() if "BOOKSTORE_DATABASE" in variables(pod)}
     ports = {port for pod in pods.values() for port in port_numbers(pod)}
 

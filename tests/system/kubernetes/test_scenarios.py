@@ -169,7 +169,8 @@ def test_broken_image_replaces_one_executor_at_most_and_is_rolled_back(release, 
     cluster.tag(PAUSE_IMAGE, broken_image)  # It has none of the shop's programs.
     with under_load() as load:
         others = uids(release.pods()) - {release.executor(3).uid}
-        release.upgrade("image.tag=broken", wait=False)
+        # With image.tag, the hook would fail before any pod is replaced.
+        release.upgrade(*(f"{component}.image.tag=broken" for component in [*STATELESS, "executor"]), wait=False)
         try:
             wait_for(lambda: any(pod.restarts >= 2 and pod.image == broken_image for pod in release.pods("executor")),
                      "the executor's crash loop", interval_seconds=2)
@@ -228,6 +229,60 @@ def test_pods_added_by_scaling_receive_calls_from_running_callers(release, under
             assert old <= uids(release.pods())
         finally:
             release.upgrade(wait=False)
+
+
+def assert_executors(release, count):
+    """Exactly members 1 to `count` run and vote, and the disruption budget allows one eviction."""
+    release.wait_until_ready()
+    wait_for(lambda: len(release.pods("executor", terminating=True)) == count, f"{count} executor pods")
+    status = release.raft_status()
+    assert status["quorum"] == count // 2 + 1
+    assert [(member["id"], member["role"] in ("leader", "follower")) for member in status["members"]] == [
+        (member + 1, True) for member in range(count)]
+    wait_for(lambda: allowed_evictions(release) == 1, "the disruption budget")
+
+
+def allowed_evictions(release):
+    budget = release.cluster.get(f"/apis/policy/v1/namespaces/{release.namespace}/poddisruptionbudgets/{NAME}-executor")
+    return budget["status"]["disruptionsAllowed"]
+
+
+def test_executors_grow_to_five_and_shrink_to_three_by_upgrade_and_rollback(release, under_load):
+    """Members 4 and 5 first start empty, and later on their old volumes. One of them leads when they are removed."""
+    with under_load() as load:
+        for grow, leader, shrink in [(lambda: release.upgrade("executor.replicas=5"), 5, release.upgrade),
+                                     (release.roll_back, 4, release.roll_back)]:
+            grow()
+            assert_executors(release, 5)
+            release.make_leader(leader)
+            wait_for_sales(load)
+            shrink()
+            assert_executors(release, 3)
+
+
+def test_executors_keep_their_quorum_despite_mistakes_in_resizing(release, cluster, under_load):
+    """A member is down, then an upgrade is interrupted after its hook, then `kubectl scale` deletes two voters."""
+    with under_load() as load:
+        release.upgrade("executor.replicas=5")
+        node = next(node for node in cluster.nodes if node.name == release.executor(2).node)
+        with cordoned(release, node):
+            release.kubectl("delete", f"pod/{NAME}-executor-2")
+            with pytest.raises(RuntimeError, match="pre-upgrade hooks failed"):
+                release.upgrade()
+            assert "executor-2 does not respond" in release.kubectl("logs", f"job/{NAME}-prepare-resize")
+        assert_executors(release, 5)
+
+        release.operator("bookstore", "cluster", "resize", "3", "--prepare")
+        assert release.raft_status()["quorum"] == 2
+        release.roll_back()
+        assert_executors(release, 5)
+
+        release.kubectl("scale", f"statefulset/{NAME}-executor", "--replicas=3")
+        wait_for(lambda: len(release.pods("executor", terminating=True)) == 3, "two pods to end")
+        wait_for_sales(load)
+        assert allowed_evictions(release) == 0
+        release.upgrade(options=["--force-conflicts"])
+        assert_executors(release, 3)
 
 
 def test_each_node_can_be_drained_but_not_two_at_once(release, cluster, under_load):

@@ -6,7 +6,8 @@
   {{- $host := print $root.Release.Name "-postgres" }}
   {{- $database = dict "host" $host "port" 5432 "name" "bookstore" "owner" "bookstore" "sslmode" "disable" }}
 {{- end }}
-{{- $user := has (last .) (list "migrate" "operator") | ternary $database.owner (print $database.name "_" (last .)) -}}
+{{- $isOwner := has (last .) (list "migrate" "operator" "resize") }}
+{{- $user := $isOwner | ternary $database.owner (print $database.name "_" (last .)) -}}
 postgresql://{{ $user }}@{{ $database.host }}:{{ $database.port }}/{{ $database.name }}?sslmode={{ $database.sslmode }}
 {{- if $database.caSecret }}&sslrootcert=/run/secrets/database-ca/ca.crt
 {{- else if hasPrefix "verify" $database.sslmode }}&sslrootcert=/etc/ssl/certs/ca-certificates.crt
@@ -128,6 +129,10 @@ BOOKSTORE_MEMBER: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/po
 BOOKSTORE_ADDRESS: $(POD_NAME):7201
 BOOKSTORE_MEMBERS: {{ join "," $members }}
 BOOKSTORE_BOOTSTRAP_EXPECT: {{ len $members }}
+
+{{- else if eq $component "resize" }}
+BOOKSTORE_MEMBERS: {{ join "," $executors }}
+BOOKSTORE_CERTIFICATES: {{ $secrets }}
 
 {{- else if eq $component "operator" }}
 BOOKSTORE_URL: http://{{ $release }}-orchestrator:8080

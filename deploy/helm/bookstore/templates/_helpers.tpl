@@ -11,7 +11,7 @@ fraud: {program: fraud_detection, port: 7102, job: checks, callers: [orchestrato
 suggestions: {program: suggestions, port: 7103, job: checks, callers: [orchestrator, operator]}
 inventory: {program: inventory, port: 7104, job: execution, callers: [executor]}
 payment: {program: payment, port: 7105, job: execution, callers: [orchestrator, executor, operator]}
-executor: {program: order_executor, port: 7201, job: execution, callers: [orchestrator, executor, operator]}
+executor: {program: order_executor, port: 7201, job: execution, callers: [orchestrator, executor, operator, resize]}
 {{- end }}
 
 {{- define "bookstore.selector" -}}
@@ -29,6 +29,15 @@ labels:
   {{- include "bookstore.selector" (slice . 0 2) | nindent 2 }}
   app.kubernetes.io/version: {{ $root.Chart.AppVersion | quote }}
   app.kubernetes.io/managed-by: {{ $root.Release.Service }}
+{{- end }}
+
+{{/*
+The metadata of a Job that runs once per revision. A third list element is its pod. A Job is immutable, and the hash
+covers tools that use `helm template`, where the revision is always 1.
+*/}}
+{{- define "bookstore.jobMetadata" -}}
+{{- $name := printf "%s-%d-%s" (index . 1) (first .).Release.Revision (sha256sum (last .) | trunc 6) }}
+{{- include "bookstore.metadata" (list (first .) (index . 1) $name) }}
 {{- end }}
 
 {{/* The volume claims of a StatefulSet. They outlive the release. */}}

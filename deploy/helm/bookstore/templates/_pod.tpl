@@ -46,7 +46,7 @@ spec:
     # The default makes all files group-writable at every start, which PostgreSQL rejects.
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: {type: RuntimeDefault}
-  {{- if has .component (list "migrate" "test") }}
+  {{- if has .component (list "migrate" "resize" "test") }}
   restartPolicy: Never
   {{- else if $service }}
   # Draining takes up to 10 seconds after the delay.

@@ -19,12 +19,15 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {{- include "bookstore.metadata" $id | nindent 2 }}
 spec:
-  maxUnavailable: 1
+  # maxUnavailable would ignore voters whose pods `kubectl scale` has deleted.
+  minAvailable: {{ sub .Values.executor.replicas 1 }}
   selector:
     matchLabels: {{- include "bookstore.selector" $id | nindent 6 }}
-{{- range $member := untilStep 1 (int (add1 .Values.executor.replicas)) 1 }}
+{{- range $member := list 1 2 3 4 5 }}
+{{- $used := le $member (int $.Values.executor.replicas) }}
 ---
-# A member keeps this address when its pod is replaced, so the DNS cache does not delay its return.
+# A member keeps this address when its pod is replaced or removed, so the DNS cache does not delay its return. An
+# unused Service selects no pod, so one that `kubectl scale` has added cannot become a voter.
 apiVersion: v1
 kind: Service
 metadata: {{- include "bookstore.metadata" (append $id (print "executor-" $member)) | nindent 2 }}
@@ -33,5 +36,5 @@ spec:
   ports: [{name: grpc, port: 7201}]
   selector:
     {{- include "bookstore.selector" $id | nindent 4 }}
-    statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-executor-{{ $member }}
+    statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-executor-{{ $used | ternary $member "unused" }}
 {{- end }}

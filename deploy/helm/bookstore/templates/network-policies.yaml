@@ -3,7 +3,7 @@
 {{- $targets := include "bookstore.services" . | fromYaml }}
 {{- $_ := set $targets.orchestrator "callers" (list "operator" "test") }}
 {{- if .Values.postgres.enabled }}
-  {{- $callers := concat (without (keys $targets | sortAlpha) "verification") (list "migrate" "operator") }}
+  {{- $callers := concat (without (keys $targets | sortAlpha) "verification") (list "migrate" "operator" "resize") }}
   {{- $_ := set $targets "postgres" (dict "port" 5432 "callers" $callers) }}
 {{- end -}}
 # Denies every incoming connection that no other policy admits.

@@ -66,12 +66,6 @@
     {{- end }}
   {{- end }}
 {{- end }}
-{{- /* The Raft cluster would keep removed pods as voters, and could lose its quorum with the next failure. */}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-executor") }}
-  {{- if not (has (int .spec.replicas) (list 0 (int $values.executor.replicas))) }}
-    {{- fail (printf "executor.replicas cannot change after the installation: set it to %d." (int .spec.replicas)) }}
-  {{- end }}
-{{- end }}
 {{- range $component, $_ := omit (include "bookstore.services" . | fromYaml) "executor" }}
   {{- $own := get $values $component }}
   {{- if and $own.autoscaling.enabled (not $own.replicas) }}

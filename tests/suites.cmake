@@ -123,10 +123,11 @@ foreach(name IN ITEMS image compose debian release)
 endforeach()
 suite_test(NAME source_build SUITE dist SERIAL PACKAGES python3-pytest mmdebstrap podman runc netavark
   COMMAND ${pytest} tests/system/deploy/test_source_build.py)
-set(kubernetes_packages python3-pytest python3-yaml mmdebstrap podman runc netavark containerd
+set(kubernetes_packages python3-pytest python3-venv python3-yaml mmdebstrap podman runc netavark containerd
   containernetworking-plugins iptables iproute2 catatonit)
 suite_test(NAME kubernetes SUITE kubernetes BUILDS apps PACKAGES ${kubernetes_packages} SERIAL
   COMMAND ${pytest} tests/system/kubernetes -m "not smoke")
+set_tests_properties(kubernetes PROPERTIES TIMEOUT 7200)
 suite_test(NAME kubernetes_smoke SUITE kubernetes BUILDS apps PACKAGES ${kubernetes_packages} SERIAL
   COMMAND ${pytest} tests/system/kubernetes -m smoke)
 

@@ -14,6 +14,7 @@ import threading
 import time
 
 import images
+import own_shop
 import pytest
 from conftest import ROOT, pinned_packages
 from images import podman
@@ -23,6 +24,7 @@ pytestmark = pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(im
 BLOCKS = re.findall(r"^```sh\n(.*?)^```", (ROOT / "docs/deploy/compose.md").read_text(), re.DOTALL | re.MULTILINE)
 (DOCKER_UP, PODMAN_UP, BUY, INSPECT, TOKEN_AND_IMPORT, DUMP, RENEW, TRUST_PROXY, DOWN, DELETE) = BLOCKS
 PROJECT = "bookstore"
+FILES = ["compose.yaml", "compose.settings.yaml", "compose.stripe.yaml", "compose.mail.yaml"]
 
 
 def podman_compose():
@@ -68,7 +70,8 @@ class Shop:
         self.environment = {name: value for name, value in images.environment().items() if "BOOKSTORE_" not in name} | {
             "BOOKSTORE_IMAGE": built.bookstore, "BOOKSTORE_POSTGRES_IMAGE": built.postgres,
             "DOCKER_HOST": f"unix://{images.RUN}/api.sock"}
-        shutil.copy(ROOT / "deploy" / "compose.yaml", folder)
+        for name in FILES:
+            shutil.copy(ROOT / "deploy" / name, folder)
         shutil.copy(ROOT / "Containerfile", folder.parent)
 
     def _execute(self, script):
@@ -246,6 +249,28 @@ def test_down_and_up_keep_the_orders_and_apply_the_trusted_proxies(compose):
     assert orders and orders < compose.completed_orders()
     assert compose.limits_are_per_forwarded_address()
     compose.inspect_and_audit()
+
+
+def test_shop_with_own_settings_sells_through_stripe_and_sends_mail(compose):
+    folder = compose.folder
+    shop = own_shop.OwnShop(folder)
+    for name in "secret.key", "webhook.secret", "smtp.password":
+        shutil.chown(folder / name, 10001)
+        (folder / name).chmod(0o400)
+    (folder / "doubles.yaml").write_text(json.dumps({"services": {
+        "payment": {"environment": {"BOOKSTORE_STRIPE_API_URL": own_shop.STRIPE_URL}},
+        "orchestrator": {"environment": {"BOOKSTORE_SMTP_CA_FILE": "/etc/bookstore/shop/mail.pem"}}}}))
+    variables = {"SETTINGS_FOLDER": shop.settings, "PUBLIC_URL": own_shop.PUBLIC_URL, "STRIPE_FOLDER": folder,
+                 "STRIPE_PUBLISHABLE_KEY": own_shop.PUBLISHABLE_KEY, "SMTP_URL": shop.smtp_url, "SMTP_USER": "shop",
+                 "SMTP_PASSWORD_FILE": folder / "smtp.password"}
+    (folder / ".env").write_text("".join(f"BOOKSTORE_{name}={value}\n" for name, value in variables.items()))
+    compose.environment["COMPOSE_FILE"] = ":".join([*FILES, "doubles.yaml"])
+    compose.run(compose.start_block)
+
+    orchestrator, payment = (containers()[name]["State"]["Pid"] for name in ("orchestrator", "payment"))
+    shop.check_purchase(orchestrator, payment)
+    shop.rename_seller("Quill and Daughters")
+    shop.wait_for_seller(orchestrator)
 
 
 def test_down_with_volumes_deletes_all_data(compose):

@@ -7,8 +7,8 @@ import tempfile
 
 import pytest
 
-sys.path += [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("deploy", "security")]
-pytest.register_assert_rewrite("release")
+sys.path += [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in (".", "deploy", "security")]
+pytest.register_assert_rewrite("own_shop", "release")
 
 import images as container_images
 import programs

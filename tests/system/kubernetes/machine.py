@@ -1,6 +1,5 @@
 """A simulated computer: one process tree with its own namespaces and cgroups."""
 import contextlib
-import ctypes
 import os
 import pathlib
 import signal
@@ -8,12 +7,11 @@ import subprocess
 import zlib
 
 import programs
+from namespaces import network_of
 from waiting import wait_for
 
 BOOT = pathlib.Path(__file__).resolve().parent / "boot"
 SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
-CLONE_NEWNET = 0x40000000
-LIBC = ctypes.CDLL(None, use_errno=True)
 
 
 def own_cgroups():
@@ -30,11 +28,6 @@ def remove_cgroup(folder):
         for descendant, _, _ in os.walk(folder, topdown=False):
             os.rmdir(descendant)
     return not os.path.exists(folder)
-
-
-def set_network(namespace_file):
-    if LIBC.setns(namespace_file.fileno(), CLONE_NEWNET) != 0:
-        raise OSError(ctypes.get_errno(), "cannot enter a network namespace")
 
 
 class Machine:
@@ -131,14 +124,8 @@ class Machine:
         finally:
             (group / "cpu.cfs_quota_us").write_text("-1")
 
-    @contextlib.contextmanager
     def network(self):
         """Sockets, threads and processes that the calling thread creates in this block use the machine's network."""
         if not (pid := self.pid):
             raise RuntimeError(f"{self.folder} is not running")
-        with open("/proc/thread-self/ns/net") as previous, open(f"/proc/{pid}/ns/net") as target:
-            set_network(target)
-            try:
-                yield
-            finally:
-                set_network(previous)
+        return network_of(pid)

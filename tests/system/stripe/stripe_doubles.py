@@ -14,11 +14,10 @@ import urllib.parse
 
 import pytest
 from browser_tests import node_runs_playwright
-from conftest import ROOT
 from security.shop_client import wait_for
 
-HERE = pathlib.Path(__file__).parent
-CACHE = ROOT / ".cache" / "stripe"
+HERE = pathlib.Path(__file__).resolve().parent
+CACHE = HERE.parents[2] / ".cache" / "stripe"
 SECRET_KEY = "sk_test_123"
 # Debian 12 has none of them. stripe-mock needs Go 1.22, seahaven Python 3.14, and Playwright Node.js 20.
 GO = "go-nocgo=1.26.3"
@@ -119,8 +118,8 @@ class Double:
 
 
 @contextlib.contextmanager
-def _running(command_for_port, prefix=""):
-    with socket.create_server(("127.0.0.1", 0)) as probe:
+def _running(command_for_port, prefix="", port=0):
+    with socket.create_server(("127.0.0.1", port)) as probe:
         port = probe.getsockname()[1]
 
     def is_listening():
@@ -155,7 +154,7 @@ seahaven.http.main(seahaven_stripe_world.world, handle)"""
                                   "--reset-options", '{"startup": {"livemode": false}}'], "/worlds/shop")
 
 
-def localstripe():
+def localstripe(port=0):
     """Completes challenges and sends signed webhooks. It ignores idempotency keys and captures a canceled intent."""
     python = _python_with("localstripe.requirements.txt",
                           lambda folder: subprocess.run([sys.executable, "-m", "venv", folder], check=True))
@@ -170,4 +169,4 @@ async def known_parameters(request, read=server.get_post_data, **options):  # st
     return {name: data[name] for name in data if name not in ("description", "shipping", "use_stripe_sdk")}
 server.get_post_data = known_parameters
 web.run_app(server.app, host="127.0.0.1", port=int(sys.argv[1]))"""
-    return _running(lambda port: [python, "-c", main, str(port)])
+    return _running(lambda port: [python, "-c", main, str(port)], port=port)

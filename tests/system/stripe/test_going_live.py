@@ -12,7 +12,7 @@ import pytest
 from conftest import ROOT
 from fault_proxy import FaultProxy
 from fulfilment.fulfilment_client import Order, add_book, admin, buy, call, expect, place, running_shop
-from fulfilment.test_messages import Mailpit
+from fulfilment.mail_server import Mailpit
 from security.shop_client import request, sql, wait_for
 from stripe_doubles import seahaven
 from stripe_shop import StripeShop

@@ -131,6 +131,10 @@ def test_commands_of_the_guide_install_operate_restore_and_remove_a_shop(guide, 
     guide.run("Scale")
     assert [pod.ready for pod in release.pods("payment")] == [True] * 3
 
+    for quorum in 3, 2:
+        guide.run("Change the number of executors")
+        assert release.raft_status()["quorum"] == quorum
+
     guide.run("Uninstall")
     claims = release.kubectl("get", "persistentvolumeclaims", "--output=jsonpath={.items[*].metadata.name}").split()
     assert claims == ["data-shop-executor-1", "data-shop-executor-2", "data-shop-executor-3", "data-shop-postgres-0"]

@@ -264,6 +264,7 @@ def test_shop_with_own_settings_sells_through_stripe_and_sends_mail(compose):
                  "STRIPE_PUBLISHABLE_KEY": own_shop.PUBLISHABLE_KEY, "SMTP_URL": shop.smtp_url, "SMTP_USER": "shop",
                  "SMTP_PASSWORD_FILE": folder / "smtp.password"}
     (folder / ".env").write_text("".join(f"BOOKSTORE_{name}={value}\n" for name, value in variables.items()))
+    compose.run(DOWN)  # Otherwise a client may remove PostgreSQL and its DNS name while the services still run.
     compose.environment["COMPOSE_FILE"] = ":".join([*FILES, "doubles.yaml"])
     compose.run(compose.start_block)
 

@@ -23,6 +23,9 @@ target_include_directories(postgres PRIVATE ${PQ_INCLUDE})
 bookstore_test(NAME postgres_test LABELS fast database SRCS combiner_test.cc decode_test.cc pool_test.cc postgres_test.cc
   DEPS platform postgres postgres_test_database)
 
+# A separate binary, because it replaces getaddrinfo().
+bookstore_test(NAME postgres_connect_test SRCS connect_test.cc DEPS postgres)
+
 # Starts and kills two real servers. Run it with `./bookstore test --suite postgres`.
 bookstore_test(NAME postgres_standby_test LABELS postgres slice SRCS standby_test.cc
   DEPS postgres postgres_two_servers)

@@ -5,10 +5,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <future>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -27,9 +30,13 @@ namespace {
 // After the first writable server is found, how long to wait for the others.
 constexpr base::DurationMs kOtherServersWaitMs = 100;
 
+constexpr size_t kLookupsPerServerMax = 64;
+constexpr base::DurationMs kLookupPollMs = 5;
+
 // Each promotion of a standby starts a new timeline, whose ID is the prefix of the WAL file name.
 constexpr char kTimeline[] = "SELECT left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)";
 
+using OwnedConnection = std::unique_ptr<PGconn, void (*)(PGconn*)>;
 using Settings = std::vector<std::pair<std::string, std::string>>;
 
 // The file of use_password_file(). Thread-safe.
@@ -110,7 +117,7 @@ std::vector<Settings> servers_of(const std::string& conninfo) {
   return each;
 }
 
-PGconn* start(const Settings& settings) {
+OwnedConnection start(const Settings& settings) {
   // Defaults for all connections; values from `conninfo` come later and override them. TCP
   // keepalives detect a dead server on a connection that is idle for hours, such as a listener's.
   std::vector<const char*> keys = {"application_name",    "client_encoding",
@@ -128,22 +135,54 @@ PGconn* start(const Settings& settings) {
   values.push_back(nullptr);
   PGconn* const connection = PQconnectStartParams(keys.data(), values.data(), /*expand_dbname=*/1);
   BOOKSTORE_CHECK(connection != nullptr, "out of memory");
-  return connection;
+  return {connection, PQfinish};
+}
+
+bool may_need_dns(const Settings& settings) {
+  return std::ranges::any_of(settings, [](const auto& setting) {
+    const auto& [key, value] = setting;
+    return key == "host" && !value.starts_with('/') && value != "localhost" &&
+           value.find_first_not_of("0123456789.") != std::string::npos;
+  });
+}
+
+// libpq calls getaddrinfo() in start(), which cannot be cancelled, so the thread is detached.
+// Returns an invalid future if too many such threads are still running for this server.
+std::future<OwnedConnection> start_in_background(const Settings& settings) {
+  struct Lookups {
+    std::mutex mutex;
+    std::multiset<Settings> running;
+  };
+  static auto* const lookups = new Lookups;  // Never destroyed.
+  const std::lock_guard lock(lookups->mutex);
+  if (lookups->running.count(settings) >= kLookupsPerServerMax) return {};
+  std::packaged_task<OwnedConnection()> task([entry = lookups->running.insert(settings)] {
+    OwnedConnection connection = start(*entry);
+    const std::lock_guard finished(lookups->mutex);
+    lookups->running.erase(entry);
+    return connection;
+  });
+  auto started = task.get_future();
+  std::thread(std::move(task)).detach();
+  return started;
 }
 
 // A non-blocking connection attempt to one server. If there are several servers, it also queries
 // the server's timeline.
 class Candidate {
  public:
-  Candidate(const Settings& settings, bool only_server)
-      : connection_(start(settings), PQfinish), only_server_(only_server) {
-    if (PQstatus(connection_.get()) == CONNECTION_BAD) state_ = State::kFailed;
+  Candidate(const Settings& settings, bool only_server) : only_server_(only_server) {
+    if (!may_need_dns(settings)) {
+      adopt(start(settings));
+      return;
+    }
+    started_ = start_in_background(settings);
+    if (!started_.valid()) fail("DNS has not answered the earlier lookups of the host name");
   }
 
   bool open() const { return state_ == State::kOpen; }
-  bool pending() const {
-    return state_ == State::kConnecting || state_ == State::kQueryingTimeline;
-  }
+  bool resolving() const { return state_ == State::kResolving; }
+  bool pending() const { return state_ != State::kOpen && state_ != State::kFailed; }
   bool is_standby() const { return is_on("in_hot_standby"); }
   bool is_read_only() const { return is_on("default_transaction_read_only"); }
   uint32_t timeline() const { return timeline_; }
@@ -162,6 +201,11 @@ class Candidate {
   }
 
   void advance() {
+    if (resolving()) {
+      if (started_.wait_for(std::chrono::seconds(0)) == std::future_status::ready)
+        adopt(started_.get());
+      return;
+    }
     if (state_ == State::kQueryingTimeline) return read_timeline();
     const PostgresPollingStatusType next = PQconnectPoll(connection_.get());
     reading_ = next == PGRES_POLLING_READING;
@@ -178,7 +222,12 @@ class Candidate {
   }
 
  private:
-  enum class State { kConnecting, kQueryingTimeline, kOpen, kFailed };
+  enum class State { kResolving, kConnecting, kQueryingTimeline, kOpen, kFailed };
+
+  void adopt(OwnedConnection connection) {
+    connection_ = std::move(connection);
+    state_ = PQstatus(connection_.get()) == CONNECTION_BAD ? State::kFailed : State::kConnecting;
+  }
 
   bool is_on(const char* parameter) const {
     const char* const value = PQparameterStatus(connection_.get(), parameter);
@@ -203,9 +252,10 @@ class Candidate {
     }
   }
 
-  std::unique_ptr<PGconn, void (*)(PGconn*)> connection_;
+  std::future<OwnedConnection> started_;
+  OwnedConnection connection_{nullptr, PQfinish};  // Null while resolving, which libpq accepts.
   bool only_server_;
-  State state_ = State::kConnecting;
+  State state_ = State::kResolving;
   bool reading_ = false;
   uint32_t timeline_ = 0;
   std::string error_;
@@ -242,10 +292,12 @@ bool wait_for_any(std::vector<Candidate>& candidates, const base::Clock& clock,
     sockets.push_back(candidate.poll_entry());
     pending.push_back(&candidate);
   }
-  const base::DurationMs wait_ms = std::min<base::DurationMs>(deadline.remaining_ms(clock), 60'000);
+  const bool resolving = std::ranges::any_of(candidates, &Candidate::resolving);
+  const base::DurationMs wait_ms =
+      std::min(deadline.remaining_ms(clock), resolving ? kLookupPollMs : 60'000);
   const int ready = poll(sockets.data(), sockets.size(), static_cast<int>(wait_ms));
-  for (size_t i = 0; ready > 0 && i < sockets.size(); ++i) {
-    if (sockets[i].revents != 0) pending[i]->advance();
+  for (size_t i = 0; i < sockets.size(); ++i) {
+    if (sockets[i].revents != 0 || pending[i]->resolving()) pending[i]->advance();
   }
   return ready != 0 || !deadline.passed(clock);
 }
@@ -272,6 +324,7 @@ absl::Status no_primary_error(const std::vector<Candidate>& candidates) {
   }
   if (any_pending(candidates))
     absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", "no connection within the deadline");
+  if (std::ranges::any_of(candidates, &Candidate::resolving)) reasons += "; DNS has not answered";
   // A primary that is only full or read-only must not be replaced.
   const bool primary_runs = is_connection_limit(absl::UnavailableError(reasons)) ||
                             std::ranges::any_of(candidates, [](const Candidate& one) {
@@ -369,10 +422,13 @@ absl::StatusOr<pg_conn*> connect_to_primary(const std::string& conninfo, const b
   BOOKSTORE_RETURN_IF_ERROR(check_conninfo(conninfo));
   const std::vector<Settings> servers = servers_of(conninfo);
   std::vector<Candidate> candidates;
+  candidates.reserve(servers.size());
   for (const Settings& server : servers) candidates.emplace_back(server, servers.size() == 1);
   std::optional<base::Deadline> others_deadline;
   while (any_pending(candidates)) {
-    if (!others_deadline && newest_open(candidates) != nullptr) {
+    // A slow lookup must not let a former primary win.
+    if (!others_deadline && newest_open(candidates) != nullptr &&
+        std::ranges::none_of(candidates, &Candidate::resolving)) {
       others_deadline = deadline.at_most(clock, kOtherServersWaitMs);
     }
     if (!wait_for_any(candidates, clock, others_deadline.value_or(deadline))) break;

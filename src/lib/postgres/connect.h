@@ -42,7 +42,7 @@ SplitConninfo split_password(const std::string& conninfo);
 
 // Connects to the current primary. The caller owns the returned connection and frees it with
 // PQfinish(). Returns UNAVAILABLE, with each server's error, if no primary is reachable before
-// `deadline`, or the error of check_conninfo(). Thread-safe.
+// `deadline`, or the error of check_conninfo(). The deadline also covers DNS. Thread-safe.
 //
 // All hosts in `conninfo` are tried in parallel, because a host that is down may not respond at all
 // and would use up the deadline. Once one accepts writes, the others get 100 ms more. If two accept

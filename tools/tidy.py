@@ -1,6 +1,6 @@
 """Usage: tidy.py BUILD_FOLDER [FILE...]
 
-Runs clang-tidy on the translation units of a unity build: all of them, or those that contain or directly include a FILE.
+Runs clang-tidy on the translation units of a unity build: all of them, or one for each FILE.
 Exits with 1 if there is any finding.
 
 Parsing the libraries' headers takes most of the time, so a target's sources are checked together. They are concatenated,

@@ -29,6 +29,7 @@ copy_licences() {
   for file in /usr/share/doc/{libboost1.*-dev,libcli11-dev}/copyright; do
     [[ ! -e $file ]] || install -D -m 644 "$file" "$DOC/bundled/${file#/usr/share/doc/}"
   done
+  find "$DOC/bundled" -size +100k -exec gzip --no-name {} + # Boost's file has 2 MB.
 }
 
 list_libraries >"$OUT/libraries.txt"

@@ -26,8 +26,8 @@ LOAD = {"browse": (8, 4), "purchase": (8, 4), "ship": (1, 1), "refund": (1, 5),
         "import_books": (1, min(50, SECONDS / 12)), "back_up": (1, min(290, SECONDS / 4))}
 PEAK_START, HALF = SECONDS / 3, SECONDS / 2
 PEAK_ACTIVITIES = ("browse", "purchase", "ship", "refund")
-# Bounded data that still grows after 30 minutes: the counters of 50,000 buyers, and 15,000 entries of the Raft log.
-EXPECTED_KIB_PER_ORDER = {"fraud": 2, "executor": 1, "executor-2": 1, "executor-3": 1}
+# Bounded data that still grows after 30 minutes: the counters of 50,000 buyers.
+EXPECTED_KIB_PER_ORDER = {"fraud": 2}
 
 
 def report(line):

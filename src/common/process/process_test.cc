@@ -134,8 +134,8 @@ TEST(Process, LogsVersionAtStartAndFlushesLogAfterDrain) {
   const telemetry::CapturedLog log;
   const auto process = make_process();
   EXPECT_THAT(log.lines_of("started"),
-              ElementsAre(MatchesRegex("started version=.*0\\.1\\.0.* "
-                                       "options=\"--listen=127.0.0.1:0\"")));
+              ElementsAre(MatchesRegex("started version=.*" + std::string(release()) +
+                                       ".* options=\"--listen=127.0.0.1:0\"")));
   kill(getpid(), SIGTERM);
   process->run_until_stopped([](base::Deadline) {
     for (int i = 0; i < 3; ++i) telemetry::Throttle("cut", "", 60'000).log(telemetry::Level::kInfo);

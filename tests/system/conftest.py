@@ -24,9 +24,10 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "long: not part of a run with --slice")
 
 
-def pytest_runtest_setup(item):
-    if item.get_closest_marker("long") and item.config.getoption("slice"):
-        pytest.skip("not part of the slice")
+def pytest_collection_modifyitems(config, items):
+    if config.getoption("slice"):
+        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("long")])
+        items[:] = [item for item in items if not item.get_closest_marker("long")]
 
 
 def bookstore_command():

@@ -88,9 +88,9 @@ std::optional<int64_t> required_revision(const http::Request& request) {
 
 std::optional<int64_t> parse_number(std::string_view text, int64_t min, int64_t max) {
   int64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc() || rest != end || number < min || number > max) return std::nullopt;
+  const auto [rest, error] = std::from_chars(text.begin(), text.end(), number);
+  if (error != std::errc() || rest != text.end() || number < min || number > max)
+    return std::nullopt;
   return number;
 }
 

@@ -166,6 +166,7 @@ TEST_F(OrderRegistryTest, ExpiresIdleStateAfterOneHour) {
 TEST_F(OrderRegistryTest, SupportsConcurrentUse) {
   OrderRegistry registry({.host = "fraud"}, clock_);
   std::vector<std::thread> threads;
+  threads.reserve(4);
   for (int t = 0; t < 4; ++t) {
     threads.emplace_back([&, t] {
       for (int i = 0; i < 500; ++i) {

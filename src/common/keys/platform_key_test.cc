@@ -21,7 +21,6 @@
 namespace bookstore::keys {
 namespace {
 
-using base::to_hex;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
@@ -65,6 +64,7 @@ TEST_F(PlatformKeyTest, ConcurrentCreatorsGetSameKey) {
   std::latch start(8);
   std::vector<std::string> keys(8);
   std::vector<std::thread> creators;
+  creators.reserve(keys.size());
   for (auto& key : keys) {
     creators.emplace_back([&] {
       start.arrive_and_wait();

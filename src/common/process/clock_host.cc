@@ -18,7 +18,7 @@ std::string clock_host(std::string_view role, std::string_view name) {
   if (name.empty() || name == role) return std::string(role);
   std::string host = std::string(role) + "-";
   // '.' and '#' start the suffixes that distinguish the events of one instance.
-  const std::string readable = (name.starts_with(host) ? "" : host) + std::string(name);
+  std::string readable = (name.starts_with(host) ? "" : host) + std::string(name);
   if (readable.size() <= kClockHostLengthMax && causality::HostName::of(readable) &&
       readable.find_first_of(".#") == std::string::npos)
     return readable;

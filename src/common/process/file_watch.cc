@@ -26,7 +26,7 @@ FileWatch::Contents FileWatch::contents_of(const Paths& files) {
 FileWatch::FileWatch(Paths files, std::function<void()> changed) {
   std::erase_if(files, [](const auto& file) { return file.empty(); });
   if (!files.empty()) start([files] { return files; }, contents_of(files), std::move(changed));
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): std::function owns the closure.
 
 FileWatch::FileWatch(std::function<Paths()> list_files, std::function<void()> changed) {
   start(std::move(list_files), {}, std::move(changed));

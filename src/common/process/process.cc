@@ -229,7 +229,7 @@ absl::Status Process::start() {
   return absl::OkStatus();
 }
 
-bool Process::wait_until(std::string check_name, std::function<absl::Status()> attempt) {
+bool Process::wait_until(std::string check_name, const std::function<absl::Status()>& attempt) {
   for (int64_t retry = 0;; ++retry) {
     const absl::Status status = attempt();
     if (status.ok()) break;
@@ -264,8 +264,8 @@ void Process::stop(std::string reason) {
   kill(getpid(), SIGTERM);
 }
 
-int Process::run_until_stopped(std::function<void(base::Deadline)> drain,
-                               std::function<void()> stopping) {
+int Process::run_until_stopped(const std::function<void(base::Deadline)>& drain,
+                               const std::function<void()>& stopping) {
   const int signal_number = wait_for_stop(clock());
   const std::string reason = impl_->failure();
   telemetry::log(reason.empty() ? telemetry::Level::kInfo : telemetry::Level::kError, "stopping",

@@ -67,7 +67,7 @@ class Process {
   // succeeds. Meanwhile the readiness check `check_name` reports the latest error, which is also
   // logged. Returns false if SIGTERM or SIGINT arrives first; main() should then return 0.
   // Call it after start(). `attempt` must return within a few seconds.
-  bool wait_until(std::string check_name, std::function<absl::Status()> attempt);
+  bool wait_until(std::string check_name, const std::function<absl::Status()>& attempt);
   // Prints the message of `status` to stderr, stops the metrics listener and returns 1.
   int fail(const absl::Status& status);
   // Requests a shutdown as SIGTERM does and returns at once. run_until_stopped() then logs
@@ -78,8 +78,8 @@ class Process {
   // keep running. Finally calls `drain` with a deadline of 10 s, which `drain` itself must honour.
   // Both callbacks run on this thread. Returns the exit code: 0 after a signal, 1 after stop(). A
   // signal during the drain kills the process.
-  int run_until_stopped(std::function<void(base::Deadline)> drain,
-                        std::function<void()> stopping = nullptr);
+  int run_until_stopped(const std::function<void(base::Deadline)>& drain,
+                        const std::function<void()>& stopping = nullptr);
 
  private:
   class Impl;

@@ -145,12 +145,13 @@ void add_clean_up(Server& server, checkers::OrderRegistry& registry, telemetry::
                   OnDropped on_dropped) {
   if (on_dropped) registry.on_dropped(std::move(on_dropped));
   // These handlers never block, so they run directly on gRPC's threads.
-  server.handle_async(wire::kSeal, [&registry](auto, const wire::SealRequest& request,
-                                               auto respond) { respond(seal(registry, request)); });
+  server.handle_async(
+      wire::kSeal, [&registry](const auto&, const wire::SealRequest& request, const auto& respond) {
+        respond(seal(registry, request));
+      });
   server.handle_async(wire::kClear,
-                      [&registry](auto, const wire::ClearRequest& request, auto respond) {
-                        respond(clear(registry, request));
-                      });
+                      [&registry](const auto&, const wire::ClearRequest& request,
+                                  const auto& respond) { respond(clear(registry, request)); });
   export_metrics(registry, metrics);
 }
 

@@ -96,13 +96,14 @@ class Client::Impl : public std::enable_shared_from_this<Client::Impl> {
 class Client::Impl::Attempts final : public Call, public std::enable_shared_from_this<Attempts> {
  public:
   Attempts(std::shared_ptr<Impl> client, failure_policy::TrafficClass traffic_class,
-           std::string method, std::string name, grpc::ByteBuffer request, CallOptions options)
+           std::string method, std::string name, const grpc::ByteBuffer& request,
+           CallOptions options)
       : client_(std::move(client)),
         traffic_class_(traffic_class),
         instance_(client_->instances_.find(options.instance)),
         method_(std::move(method)),
         name_(std::move(name)),
-        request_(std::move(request)),
+        request_(request),
         caller_deadline_(options.deadline),
         options_(std::move(options)) {
     if (instance_ == nullptr) instance_ = client_->instances_.choose(traffic_class_, nullptr);

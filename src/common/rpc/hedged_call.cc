@@ -37,10 +37,11 @@ void HedgedCall::cancel() {
 }
 
 void HedgedCall::begin(Which which, const Begin& start_call) {
-  const CallHandle call = start_call(which == kFirst ? reply_ : hedge_reply_.get(),
-                                     [self = shared_from_this(), which](absl::Status status) {
-                                       self->ended(which, std::move(status));
-                                     });
+  const CallHandle call =
+      start_call(which == kFirst ? reply_ : hedge_reply_.get(),
+                 [self = shared_from_this(), which](const absl::Status& status) {
+                   self->ended(which, status);
+                 });
   if (call == nullptr) return ended(which, absl::CancelledError("not started"));
   if (const std::lock_guard lock(mutex_); !finished_) {
     calls_[which] = call;
@@ -58,7 +59,7 @@ void HedgedCall::hedge_now(const Begin& hedge) {
   begin(kHedge, hedge);
 }
 
-void HedgedCall::ended(Which which, absl::Status status) {
+void HedgedCall::ended(Which which, const absl::Status& status) {
   std::unique_lock lock(mutex_);
   if (status.ok() && !winner_) winner_ = which;
   if (which == kFirst) first_status_ = status;

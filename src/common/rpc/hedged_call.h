@@ -38,7 +38,7 @@ class HedgedCall final : public Call, public std::enable_shared_from_this<Hedged
   enum Which { kFirst, kHedge };
   void begin(Which which, const Begin& start_call);
   void hedge_now(const Begin& hedge);
-  void ended(Which which, absl::Status status);
+  void ended(Which which, const absl::Status& status);
 
   Message* const reply_;
   std::unique_ptr<Message> hedge_reply_;

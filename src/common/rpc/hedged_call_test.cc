@@ -22,7 +22,8 @@ class HedgedCallTest : public ::testing::Test {
   HedgedCallTest() {
     server_.handle(verification::kInit,
                    [](ServerCall&, const auto&) { return verification::InitReply(); });
-    server_.handle_async(verification::kCheckCard, [this](auto, auto, Respond respond) {
+    server_.handle_async(verification::kCheckCard, [this](const auto&, const auto&,
+                                                          Respond respond) {
       // Responds on destruction if the test has not, because shutdown waits for all responses.
       arrived_.put(std::shared_ptr<Respond>(new Respond(std::move(respond)), [](Respond* pending) {
         if (*pending) (*pending)(absl::CancelledError("abandoned by the test"));

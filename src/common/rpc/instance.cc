@@ -283,6 +283,7 @@ std::shared_ptr<Instance> Instances::choose(failure_policy::TrafficClass traffic
 std::vector<std::string> Instances::names() const {
   const std::lock_guard lock(mutex_);
   std::vector<std::string> names;
+  names.reserve(slots_.size());
   for (const Slot& slot : slots_) names.push_back(slot.name);
   return names;
 }

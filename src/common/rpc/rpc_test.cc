@@ -32,7 +32,7 @@ class RpcTest : public ::testing::Test {
  protected:
   using CheckHandler = std::function<absl::StatusOr<verification::CheckReply>(ServerCall&)>;
 
-  void serve(CheckHandler check, Server::Config config = {.listen = "127.0.0.1:0"}) {
+  void serve(CheckHandler check, const Server::Config& config = {.listen = "127.0.0.1:0"}) {
     server_ = std::make_unique<Server>(config, clock_, &registry_);
     server_->handle(verification::kInit, [](ServerCall&, const verification::InitRequest&) {
       return absl::StatusOr<verification::InitReply>(verification::InitReply());
@@ -164,7 +164,7 @@ TEST_F(RpcTest, CancellationReachesHandlerAndEndsCall) {
   });
   std::promise<absl::Status> ended;
   const auto call = client_->call(verification::kCheckCard, {}, within(10'000),
-                                  [&](auto reply) { ended.set_value(reply.status()); });
+                                  [&](const auto& reply) { ended.set_value(reply.status()); });
   entered.wait();
   call->cancel();
   EXPECT_EQ(ended.get_future().get().code(), absl::StatusCode::kCancelled);
@@ -220,7 +220,7 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
       client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1")).ok());
   std::promise<void> ended;
   const auto call = client_->call(verification::kCheckCard, {}, options_for_order("ord_1"),
-                                  [&](auto) { ended.set_value(); });
+                                  [&](const auto&) { ended.set_value(); });
   entered.wait();
   call->cancel();
   ended.get_future().wait();
@@ -287,12 +287,12 @@ TEST_F(RpcTest, FullServerShedsCallImmediately) {
       {.listen = "127.0.0.1:0", .threads = 1, .queue_capacity = 1});
   std::latch ended(2);
   auto first = client_->call(verification::kCheckCard, {}, within(10'000),
-                             [&](auto) { ended.count_down(); });
+                             [&](const auto&) { ended.count_down(); });
   entered.wait();
   // One call runs and one fits in the queue, either this one or the next. A call that times out in
   // the queue keeps its slot, so the third call at the latest is rejected.
   auto second = client_->call(verification::kCheckCard, {}, within(10'000),
-                              [&](auto) { ended.count_down(); });
+                              [&](const auto&) { ended.count_down(); });
   absl::Status rejected;
   for (int i = 0; i < 3 && rejected.code() != absl::StatusCode::kResourceExhausted; ++i) {
     rejected = client_->call_and_wait(verification::kCheckCard, {}, within(300)).status();
@@ -406,7 +406,7 @@ TEST_F(RpcTest, CallsCancelledAtShutdownAreLogged) {
   });
   std::latch ended(1);
   const auto call = client_->call(verification::kCheckCard, {}, within(30'000),
-                                  [&](auto) { ended.count_down(); });
+                                  [&](const auto&) { ended.count_down(); });
   entered.wait();
   server_->shutdown(base::Deadline::after(clock_, 20));
   ended.wait();
@@ -433,7 +433,7 @@ TEST_F(RpcTest, HealthServiceReflectsServingState) {
     std::promise<grpc::Status> ended;
     tsan_release_to_grpc();
     stub.UnaryCall(&context, "/grpc.health.v1.Health/Check", {}, &request, &response,
-                   [&](grpc::Status status) {
+                   [&](const grpc::Status& status) {
                      const GrpcCallbackScope callback_scope;
                      ended.set_value(status);
                    });

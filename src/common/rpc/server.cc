@@ -17,6 +17,7 @@
 #include <set>
 #include <span>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/concurrency/worker_pool.h"
@@ -232,7 +233,9 @@ class Server::Impl {
     auto listener = std::make_unique<Listener>(config_.listen, clock_);
     const std::string target = config_.transport->target(config_.listen);
     BOOKSTORE_ASSIGN_OR_RETURN(int port, listener->bind(target));
-    if (target != config_.listen) port = std::atoi(&config_.listen[config_.listen.rfind(':') + 1]);
+    if (target != config_.listen &&
+        !absl::SimpleAtoi(config_.listen.substr(config_.listen.rfind(':') + 1), &port))
+      return absl::InvalidArgumentError("the listen address " + config_.listen + " has no port");
     silence_grpc_log();
     grpc::EnableDefaultHealthCheckService(true);
     grpc::reflection::InitProtoReflectionServerBuilderPlugin();

@@ -20,10 +20,12 @@
 // function. Expands to several statements.
 #define BOOKSTORE_ASSIGN_OR_RETURN(lhs, expression) \
   BOOKSTORE_ASSIGN_OR_RETURN_INNER(BOOKSTORE_CONCAT(status_or_, __LINE__), lhs, expression)
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are declarations.
 #define BOOKSTORE_ASSIGN_OR_RETURN_INNER(temporary, lhs, expression) \
   auto temporary = (expression);                                     \
   if (!temporary.ok()) return temporary.status();                    \
   lhs = std::move(temporary).value()
+// NOLINTEND(bugprone-macro-parentheses)
 
 namespace bookstore::base {
 

@@ -53,6 +53,7 @@ void run_once(uint64_t seed) {
   };
   std::vector<Host> hosts;
   const size_t host_count = 2 + random.below(9);
+  hosts.reserve(host_count);
   for (size_t i = 0; i < host_count; ++i) hosts.emplace_back("host-" + std::to_string(i));
   struct Message {
     int event;

@@ -43,7 +43,7 @@ TEST(Shiviz, ReportsLogsThatShivizRejects) {
   const struct {
     const char* what;
     const char* execution;
-  } kCases[] = {
+  } cases[] = {
       {"gap", "=== x ===\na {\"a\":1}\none\na {\"a\":3}\nthree\n"},
       {"repeat", "=== x ===\na {\"a\":1}\none\na {\"a\":1}\nagain\n"},
       {"starts at two", "=== x ===\na {\"a\":2}\ntwo\n"},
@@ -58,7 +58,7 @@ TEST(Shiviz, ReportsLogsThatShivizRejects) {
       {"no clock", "=== x ===\nhello\nworld\n"},
       {"no execution", ""},
   };
-  for (const auto& [what, execution] : kCases) EXPECT_FALSE(errors(execution).empty()) << what;
+  for (const auto& [what, execution] : cases) EXPECT_FALSE(errors(execution).empty()) << what;
   EXPECT_FALSE(read_shiviz("").errors.empty());
   EXPECT_FALSE(read_shiviz("(?<event>.*)\n\nx\n").errors.empty());
 }

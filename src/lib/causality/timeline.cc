@@ -23,7 +23,7 @@ uint64_t counter_sum(const Event& event) {
 
 }  // namespace
 
-Timeline make_timeline(std::vector<Event> events) {
+Timeline make_timeline(const std::vector<Event>& events) {
   std::map<std::string, std::map<uint64_t, const Event*>, std::less<>> by_host;
   std::map<std::string, uint64_t, std::less<>>
       highest_counters;  // Highest counter of each host in any clock.

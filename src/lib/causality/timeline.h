@@ -31,7 +31,7 @@ struct Timeline {
 };
 
 // Builds a timeline from events in any order. Duplicates (same host and own counter) are dropped.
-Timeline make_timeline(std::vector<Event> events);
+Timeline make_timeline(const std::vector<Event>& events);
 
 // Returns a human-readable description of what is missing, or an empty string if the timeline is
 // complete.

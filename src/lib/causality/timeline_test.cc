@@ -72,6 +72,7 @@ TEST(Timeline, RenumberingPreservesHappensBefore) {
     }
     std::map<std::string, uint64_t> rank;
     std::vector<const Event*> same;
+    same.reserve(kept.size());
     for (const Event& event : kept) same.push_back(renumbered.at({event.host, ++rank[event.host]}));
     for (size_t i = 0; i < kept.size(); ++i) {
       for (size_t j = 0; j < i; ++j) {

@@ -31,7 +31,7 @@ class HostName {
   static std::optional<HostName> of(std::string_view name);
   std::string text() const;
 
-  friend bool operator==(const HostName& a, const HostName& b) { return a <=> b == 0; }
+  friend bool operator==(const HostName& a, const HostName& b) { return std::is_eq(a <=> b); }
   friend std::strong_ordering operator<=>(const HostName& a, const HostName& b) {
     // Most names differ in the first word.
     if (a.words_[0] != b.words_[0]) return a.words_[0] <=> b.words_[0];

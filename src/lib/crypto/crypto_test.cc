@@ -60,7 +60,7 @@ TEST(Secret, ComparesZeroesAndMoves) {
   std::string number = "4000000000000002 and more than fits in place";
   Secret secret(std::move(number));
   const Secret moved = std::move(secret);
-  EXPECT_TRUE(secret.empty());
+  EXPECT_TRUE(secret.empty());  // NOLINT(bugprone-use-after-move): the subject of the test.
   EXPECT_EQ(moved.reveal(), "4000000000000002 and more than fits in place");
 }
 

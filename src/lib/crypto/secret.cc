@@ -12,6 +12,7 @@ void secure_zero(void* memory, size_t size) {
 }
 
 void secure_zero(std::string& text) {
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.Move): a moved-from string may still hold the secret.
   text.resize(text.capacity());  // The unused capacity may hold earlier secrets.
   OPENSSL_cleanse(text.data(), text.size());
   text.clear();

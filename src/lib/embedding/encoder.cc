@@ -247,9 +247,10 @@ void Encoder::encode_pass(std::span<const std::vector<TokenId>> texts, size_t to
 
 void Encoder::embed(std::span<const std::vector<TokenId>> texts, float* rows) const {
   const size_t width = config_.hidden_size;
-  float* row = rows;
+  size_t count = 0;
   for (const auto& text : texts) {
-    for (size_t position = 0; position < text.size(); ++position, row += width) {
+    for (size_t position = 0; position < text.size(); ++position, ++count) {
+      float* const row = rows + count * width;
       const size_t id = static_cast<size_t>(text[position]);
       BOOKSTORE_CHECK(id < config_.vocab_size, id);
       const float* word = &word_embeddings_[id * width];
@@ -258,9 +259,8 @@ void Encoder::embed(std::span<const std::vector<TokenId>> texts, float* rows) co
         row[i] = word[i] + position_embedding[i] + token_type_embeddings_[i];
     }
   }
-  kernels_->layer_norm(rows, static_cast<size_t>(row - rows) / width, width,
-                       embedding_norm_.weight.data(), embedding_norm_.bias.data(),
-                       config_.layer_norm_eps);
+  kernels_->layer_norm(rows, count, width, embedding_norm_.weight.data(),
+                       embedding_norm_.bias.data(), config_.layer_norm_eps);
 }
 
 void Encoder::run_layer(const Layer& layer, std::span<const std::vector<TokenId>> texts,

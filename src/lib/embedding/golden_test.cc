@@ -21,7 +21,7 @@ std::optional<fs::path> find_folder(const char* variable,
                                     std::initializer_list<const char*> defaults, const char* file) {
   if (const char* named = std::getenv(variable); named != nullptr && *named != '\0') return named;
   for (const char* relative : defaults) {
-    const fs::path folder = fs::path(BOOKSTORE_SOURCE_DIR) / relative;
+    fs::path folder = fs::path(BOOKSTORE_SOURCE_DIR) / relative;
     if (fs::exists(folder / file)) return folder;
   }
   return std::nullopt;
@@ -100,6 +100,7 @@ TEST_F(Golden, TokenIdsAndVectorsMatchReference) {
 
 TEST_F(Golden, BatchEncodingMatchesReference) {
   std::vector<std::string> texts;
+  texts.reserve(lines_.size());
   for (const GoldenLine& line : lines_) texts.push_back(line.text);
   const auto vectors = model_->encode(texts, SpecialTokens::kAsIds);
   ASSERT_EQ(vectors.size(), lines_.size());

@@ -83,6 +83,7 @@ TEST(Model, ConcurrentEncodingGivesIdenticalVectors) {
   std::vector<std::vector<std::vector<float>>> actual(6);
   {
     std::vector<std::jthread> threads;
+    threads.reserve(actual.size());
     for (auto& result : actual) threads.emplace_back([&] { result = model->encode(texts); });
   }
   for (const auto& result : actual) EXPECT_EQ(result, expected);

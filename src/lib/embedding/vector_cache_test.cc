@@ -27,7 +27,7 @@ std::vector<float> lookup(VectorCache& cache, const std::string& revision,
 
 // The reference model is a list of keys, most recently used first.
 RC_GTEST_PROP(VectorCache, MatchesLruReferenceModel,
-              (std::vector<uint8_t> requests, uint8_t limit)) {
+              (const std::vector<uint8_t>& requests, uint8_t limit)) {
   const size_t entries_max = limit % 8;
   VectorCache cache({.entries_max = entries_max});
   std::vector<int> model;
@@ -49,7 +49,7 @@ RC_GTEST_PROP(VectorCache, MatchesLruReferenceModel,
   RC_ASSERT(cache.counters().misses == requests.size() - hits);
 }
 
-RC_GTEST_PROP(VectorCache, StaysWithinByteLimit, (std::vector<std::string> texts)) {
+RC_GTEST_PROP(VectorCache, StaysWithinByteLimit, (const std::vector<std::string>& texts)) {
   VectorCache cache({.bytes_max = 200, .text_bytes_max = 40});
   for (const std::string& text : texts) {
     RC_ASSERT(lookup(cache, "r", text) == vector_of("r", text));
@@ -71,6 +71,7 @@ TEST(VectorCache, ConcurrentLookupsReturnCorrectVectors) {
   VectorCache cache({.entries_max = 5});
   {
     std::vector<std::jthread> threads;
+    threads.reserve(4);
     for (int thread = 0; thread < 4; ++thread) {
       threads.emplace_back([&cache, thread] {
         for (size_t i = 0; i < 2'000; ++i) {

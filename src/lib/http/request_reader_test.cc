@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "absl/strings/str_cat.h"
+
 namespace bookstore::http {
 namespace {
 
@@ -22,7 +24,7 @@ std::string summary_of(RequestReader& reader) {
   const bool keep_alive = reader.keep_alive();
   const Request request = reader.release();
   std::string text = request.method + " " + request.path + (keep_alive ? " keep" : " close");
-  for (const auto& [name, value] : request.headers) text += "|" + name + "=" + value;
+  for (const auto& [name, value] : request.headers) text += absl::StrCat("|", name, "=", value);
   return text + "|" + request.body;
 }
 

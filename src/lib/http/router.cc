@@ -123,6 +123,7 @@ Router::Match Router::match(std::string_view method, std::string_view path) cons
 
 std::vector<Route> Router::routes() const {
   std::vector<Route> routes;
+  routes.reserve(entries_.size());
   for (const Entry& entry : entries_) routes.push_back({entry.method, entry.pattern});
   return routes;
 }

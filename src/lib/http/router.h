@@ -41,6 +41,7 @@ class Exchange {
   virtual void on_close(std::function<void()> closed) = 0;
   // Runs `task` on the HTTP thread, for middleware that calls a handler later. Discards it if the
   // server has stopped. An exchange without a server runs it immediately.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides take ownership.
   virtual void post(std::function<void()> task) { task(); }
 };
 

@@ -8,6 +8,7 @@
 #include <list>
 #include <thread>
 
+#include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "http/client.h"
 #include "http/problem.h"
@@ -125,8 +126,8 @@ TEST_F(ServerTest, MalformedRequestReturns400Problem) {
         "GET /hello HTTP/1.1\r\nHost: x\r\nBad Header\r\n\r\n",
         "POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: -1\r\n\r\n",
         "POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab",
-        "POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\nTransfer-Encoding: chunked\r\n"
-        "\r\n0\r\n\r\n",
+        ("POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\nTransfer-Encoding: chunked\r\n"
+         "\r\n0\r\n\r\n"),
         "POST /echo/x HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n\r\n"}) {
     const std::string text = exchange_raw(bytes);
     EXPECT_THAT(text, StartsWith("HTTP/1.1 400 Bad Request\r\n")) << bytes;
@@ -419,7 +420,7 @@ TEST_F(ServerTest, PropagatesOnlyValidTraceparent) {
   EXPECT_THAT(std::string(child.get("traceparent")), Not(HasSubstr(span)));
   EXPECT_EQ(child.get("X-Request-Id"), trace);
   for (const std::string& bad :
-       {"00-" + trace + "-" + span, "ff-" + trace + "-" + span + "-01",
+       {absl::StrCat("00-", trace, "-", span), absl::StrCat("ff-", trace, "-", span, "-01"),
         "00-" + std::string(32, '0') + "-" + span + "-01", std::string("nonsense")}) {
     EXPECT_THAT(std::string(send_request({{"traceparent", bad}}).get("traceparent")),
                 Not(HasSubstr(trace)));

@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "base/check.h"
 
 namespace bookstore::http {
@@ -125,7 +126,7 @@ void set_connection(Call& call, const std::string& url, const char* protocols,
 // For libcurl, "Name;" is an empty header, and "Name:" removes one of its default headers.
 void set_headers(Call& call, const OutgoingRequest& request) {
   for (const auto& [name, value] : request.headers)
-    call.add_line(value.empty() ? name + ";" : name + ": " + value);
+    call.add_line(value.empty() ? name + ";" : absl::StrCat(name, ": ", value));
   if (!request.headers.has("Content-Type")) call.add_line("Content-Type:");
   call.add_line("Expect:");  // Saves the round trip of "100 Continue".
   call.set(CURLOPT_HTTPHEADER, call.lines);

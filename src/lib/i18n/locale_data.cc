@@ -25,7 +25,7 @@ std::string to_utf8(const icu::UnicodeString& text) {
 
 // For a language without data, ICU would use the locale of the process.
 icu::Locale locale_or_english(const std::string& language) {
-  const icu::Locale locale(language.c_str());
+  icu::Locale locale(language.c_str());
   for (int32_t i = 0; i < uloc_countAvailable(); ++i) {
     if (std::string_view(uloc_getAvailable(i)) == locale.getLanguage()) return locale;
   }
@@ -60,6 +60,7 @@ std::string month_name(int month, const std::string& language) {
   if (U_FAILURE(error)) return std::to_string(month);
   int32_t count = 0;
   const icu::UnicodeString* const names = symbols.getMonths(count);
+  // NOLINTNEXTLINE(bugprone-pointer-arithmetic-on-polymorphic-object): ICU returns an array.
   return month >= 1 && month <= count ? to_utf8(names[month - 1]) : std::to_string(month);
 }
 

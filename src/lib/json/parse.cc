@@ -49,10 +49,12 @@ WipingResource& wiping_resource() {
 // code only stops the parser.
 class StrictHandler {
  public:
+  // NOLINTBEGIN(readability-identifier-naming): Boost.JSON requires these names.
   static constexpr std::size_t max_object_size = bj::object::max_size();
   static constexpr std::size_t max_array_size = bj::array::max_size();
   static constexpr std::size_t max_key_size = bj::string::max_size();
   static constexpr std::size_t max_string_size = bj::string::max_size();
+  // NOLINTEND(readability-identifier-naming)
 
   explicit StrictHandler(bool round_large_numbers)
       : stack_(bj::storage_ptr(&wiping_resource())), round_large_numbers_(round_large_numbers) {

@@ -44,6 +44,7 @@ RC_GTEST_PROP(ListMetrics, AreOneForIdealRankingAndZeroWithoutRelevantItems, ())
 
 TEST(ListMetrics, BootstrapIntervalContainsMeanAndIsDeterministic) {
   std::vector<double> values;
+  values.reserve(400);
   for (int i = 0; i < 400; ++i) values.push_back(i % 7);
   const Interval interval = bootstrap_mean(values, 500, 1);
   EXPECT_LT(interval.low, interval.mean);

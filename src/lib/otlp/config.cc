@@ -65,7 +65,8 @@ absl::Status read_pairs(const Variable& from, Attributes& to) {
       return http::percent_decode_leniently(base::str(absl::StripAsciiWhitespace(text)));
     };
     const std::string key = part(item.substr(0, equals)), value = part(item.substr(equals + 1));
-    if (equals == absl::string_view::npos || key.empty() || !is_printable(key + "=" + value))
+    if (equals == absl::string_view::npos || key.empty() ||
+        !is_printable(absl::StrCat(key, "=", value)))
       return from.invalid("have the form KEY=VALUE,KEY=VALUE, with percent-encoded printable text");
     to[key] = value;
   }

@@ -51,7 +51,8 @@ class CombinerTest : public ::testing::Test {
   }
   // Starts one call that blocks, queues `numbers` behind it with long deadlines, and then unblocks
   // the database. Returns the futures of all calls.
-  std::vector<std::future<absl::StatusOr<int>>> queue_behind_first_call(std::vector<int> numbers) {
+  std::vector<std::future<absl::StatusOr<int>>> queue_behind_first_call(
+      const std::vector<int>& numbers) {
     std::vector<std::future<absl::StatusOr<int>>> calls;
     calls.push_back(call(0));
     wait_for_runs(1);
@@ -179,6 +180,7 @@ TEST_F(CombinerTest, QueuesOnlyWhileAllConcurrentBatchesRun) {
 TEST_F(CombinerTest, ConcurrentCallersEachGetOwnReply) {
   unblock();
   std::vector<std::thread> threads;
+  threads.reserve(100);
   for (int thread = 0; thread < 100; ++thread) {
     threads.emplace_back([this, thread] {
       for (int i = 0; i < 50; ++i) {

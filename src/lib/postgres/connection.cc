@@ -448,6 +448,7 @@ absl::StatusOr<std::vector<Result>> Connection::pipeline(std::span<const Item> i
   BOOKSTORE_CHECK(PQenterPipelineMode(connection_) == 1, "a command is still running");
   const std::vector<Item> opening = std::exchange(deferred_begin_, {});
   std::vector<const Item*> all;
+  all.reserve(opening.size());
   for (const Item& item : opening) all.push_back(&item);
   for (const Item& item : items) all.push_back(&item);
   const StatementWatch watch(clock_, all.back()->sql, all.size());

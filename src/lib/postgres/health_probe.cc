@@ -145,7 +145,7 @@ absl::StatusOr<base::HealthIssue> HealthProbe::check_writes() {
   if (--checks_until_trial_ > 0) return base::HealthIssue();
   checks_until_trial_ = kChecksPerTrial;
   const auto in = [this](base::DurationMs ms) { return base::Deadline::after(pool_.clock(), ms); };
-  const absl::Status status =
+  absl::Status status =
       (*lease_)->query(config_.trial_write, {}, in(2 * config_.timeout_ms)).status();
   if (status.ok()) return base::HealthIssue();
   if (status == not_replicated()) return commits_blocked_issue("no responsive standby");

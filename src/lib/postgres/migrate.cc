@@ -178,7 +178,7 @@ absl::StatusOr<MigrationReport> migrate(Connection& connection, const std::files
   BOOKSTORE_RETURN_IF_ERROR(waiting.query(kLock, {kMigrationLock}).status());
   BOOKSTORE_RETURN_IF_ERROR(waiting.commit());
   auto report = apply_new(connection, files, deadline, newer);
-  const absl::Status unlocked = connection.query(kUnlock, {kMigrationLock}, deadline).status();
+  absl::Status unlocked = connection.query(kUnlock, {kMigrationLock}, deadline).status();
   if (report.ok() && !unlocked.ok()) return unlocked;
   return report;
 }

@@ -5,6 +5,7 @@
 #include <latch>
 #include <thread>
 
+#include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -71,9 +72,9 @@ TEST_F(PostgresTest, SessionOverridesTheDefaultsOfTheServer) {
       {"standard_conforming_strings", "off"},
       {"extra_float_digits", "-3"}};
   for (const auto& [name, value] : defaults) {
-    const auto session =
-        Connection::open(with_option(database_->conninfo(), "options", "-c " + name + "=" + value),
-                         database_->clock(), deadline());
+    const auto session = Connection::open(
+        with_option(database_->conninfo(), "options", absl::StrCat("-c ", name, "=", value)),
+        database_->clock(), deadline());
     ASSERT_TRUE(session.ok()) << session.status();
     const auto rows =
         (*session)->query({"SELECT current_setting($1) AS value"}, {name}, deadline());

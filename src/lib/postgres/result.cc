@@ -60,6 +60,7 @@ Row Result::row_or_die(size_t row) const {
 
 std::vector<Row> Result::rows_or_die() const {
   std::vector<Row> every_row;
+  every_row.reserve(rows());
   for (size_t row = 0; row < rows(); ++row) every_row.push_back(row_or_die(row));
   return every_row;
 }
@@ -187,7 +188,8 @@ std::optional<std::vector<std::string>> parse_array(std::string_view text) {
         if (text[at] == '"') {
           closed = true;
         } else {
-          if (text[at] == '\\' && ++at == text.size()) return std::nullopt;
+          if (text[at] == '\\') ++at;
+          if (at == text.size()) return std::nullopt;
           element += text[at];
         }
       }

@@ -35,12 +35,11 @@ StepResult Node::read_index(std::string_view context) {
 }
 
 StepResult Node::step(Message message) {
+  const bool misdirected =
+      message.from == core_.id() && !waits_for_append(message.type) && !is_forwarded(message.type);
   if (is_local(message.type)) {
     if (!is_local_thread(message.from)) return StepResult::kLocalMessage;
-  } else if (is_malformed(message)) {
-    return StepResult::kMalformed;
-  } else if (message.from == core_.id() && !waits_for_append(message.type) &&
-             !is_forwarded(message.type)) {
+  } else if (is_malformed(message) || misdirected) {
     return StepResult::kMalformed;
   } else if (is_response(message.type) && core_.tracker().find(message.from) == nullptr) {
     return StepResult::kUnknownPeer;

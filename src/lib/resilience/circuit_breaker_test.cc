@@ -53,6 +53,7 @@ TEST_F(CircuitBreakerTest, ConsecutiveTimeoutsOpenDespiteEarlierSuccesses) {
 TEST_F(CircuitBreakerTest, ConcurrentTimeoutsFromOnePauseDoNotOpen) {
   for (int i = 0; i < 1'000; ++i) call(Outcome::kSuccess);
   std::vector<CircuitBreaker::Permit> waiting;
+  waiting.reserve(40);
   for (int i = 0; i < 40; ++i) waiting.push_back(*breaker_.acquire(now_ms_, kLeaseMs));
   now_ms_ += 300;
   for (const auto& permit : waiting) breaker_.report(permit, Outcome::kTimeout, now_ms_, random_);

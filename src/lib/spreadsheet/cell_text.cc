@@ -86,7 +86,7 @@ NumberFormat number_format(int id, std::string_view code) {
   return format;
 }
 
-std::optional<std::string> number_text(std::string_view value, NumberFormat format,
+std::optional<std::string> number_text(std::string_view value, const NumberFormat& format,
                                        bool dates_from_1904) {
   double number = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);

@@ -22,7 +22,7 @@ NumberFormat number_format(int id, std::string_view code);
 
 // Returns the text of the stored number `value`, or nullopt if it is not a finite number.
 // `dates_from_1904` is the workbook's date system.
-std::optional<std::string> number_text(std::string_view value, NumberFormat format,
+std::optional<std::string> number_text(std::string_view value, const NumberFormat& format,
                                        bool dates_from_1904);
 
 // Replaces the escapes "_x000D_" of control characters (22.9.2.19).

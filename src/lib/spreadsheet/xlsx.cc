@@ -259,7 +259,7 @@ class WorkbookReader {
     record.fields.shrink_to_fit();
     sheet.rows.push_back(std::move(record));
     sheet.numeric.push_back(std::move(numeric));
-    return account(sizeof(record) + sizeof(numeric));
+    return account(sizeof(record) + sizeof(decltype(numeric)));
   }
 
   Archive archive_;

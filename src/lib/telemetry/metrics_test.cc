@@ -86,6 +86,7 @@ TEST(ProcessMetrics, MappedMemoryIsResidentOnlyOnceWritten) {
 TEST(ProcessMetrics, ThreadCountIncludesRunningThreads) {
   std::latch counted(1);
   std::vector<std::jthread> threads;
+  threads.reserve(8);
   for (int i = 0; i < 8; ++i) threads.emplace_back([&counted] { counted.wait(); });
   EXPECT_GE(process_metric("process_threads"), 9);
   counted.count_down();

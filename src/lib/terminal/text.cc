@@ -51,6 +51,7 @@ std::string colourise(Colour colour, std::string_view text, bool coloured) {
 std::string format_table(const std::vector<std::string>& header,
                          const std::vector<std::vector<Cell>>& rows, bool coloured) {
   std::vector<size_t> widths;
+  widths.reserve(header.size());
   for (const std::string& name : header) widths.push_back(base::utf8::count(name));
   for (const auto& row : rows)
     for (size_t i = 0; i < row.size() && i < widths.size(); ++i)

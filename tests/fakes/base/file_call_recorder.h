@@ -27,7 +27,7 @@ struct FileCallRecorder {
 
 }  // namespace bookstore::base
 
-// NOLINTBEGIN(bugprone-reserved-identifier,misc-definitions-in-headers): the linker's names.
+// NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): the linker's names.
 extern "C" {
 
 int __real_fsync(int fd);
@@ -60,4 +60,4 @@ int __wrap_link(const char* from, const char* to) {
 }
 
 }  // extern "C"
-// NOLINTEND(bugprone-reserved-identifier,misc-definitions-in-headers)
+// NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming)

@@ -126,6 +126,7 @@ int Listener::open_unix(const std::string& address) {
   const auto* const generic = reinterpret_cast<const sockaddr*>(&local);
   if (std::error_code ignored; std::filesystem::is_socket(path, ignored)) {
     const int probe = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (probe < 0) return errno;
     if (connect(probe, generic, sizeof local) != 0 && errno == ECONNREFUSED)
       unlink(path.c_str());  // Left by an earlier server.
     close(probe);

@@ -17,6 +17,7 @@ TEST(Mailbox, CanBeDestroyedAfterLastTake) {
   for (int round = 0; round < kRounds; ++round) {
     std::vector<std::jthread> senders;
     const auto mailbox = std::make_unique<Mailbox<int>>();
+    senders.reserve(kSenders);
     for (int sender = 0; sender < kSenders; ++sender) {
       senders.emplace_back([&mailbox = *mailbox, sender] { mailbox.put(sender); });
     }

@@ -56,7 +56,8 @@ TEST(ByteKernels, SumsAreExactIncludingExtremeValues) {
           for (size_t column = 0; column < kColumns; ++column) {
             int64_t expected = 0;
             for (size_t k = 0; k < kDepth; ++k) {
-              expected += (bytes[row * kDepth + k] - zero[row]) * weight[offset_of(k, column)];
+              expected +=
+                  int64_t{bytes[row * kDepth + k] - zero[row]} * weight[offset_of(k, column)];
             }
             ASSERT_EQ(actual[row * kColumns + column], float(expected))
                 << kernels->name << ' ' << rows;

@@ -103,7 +103,8 @@ TEST(Kernels, LayerNormMatchesReference) {
 TEST(Kernels, ExpMeetsDocumentedErrorBound) {
   for (const Kernels* kernels : runnable_kernels()) {
     double worst = 0;
-    for (float first = 0; first > -86.9f; first -= 0.37f) {
+    for (int step = 0; step < 235; ++step) {
+      const float first = -0.37f * float(step);
       std::vector<float> values(16);
       for (size_t i = 0; i < 16; ++i) values[i] = std::max(first - 0.023f * float(i), -86.9f);
       const auto input = values;
@@ -125,7 +126,7 @@ TEST(Kernels, GeluMeetsDocumentedErrorBound) {
     double worst = 0;
     std::vector<float> values(1 << 16);
     for (size_t i = 0; i < values.size(); ++i) {
-      values[i] = (float(i) - float(values.size() / 2)) * (12.0f / float(values.size() / 2));
+      values[i] = (float(i) - float(values.size()) / 2) * (24.0f / float(values.size()));
     }
     const auto input = values;
     kernels->gelu(values.data(), values.size());

@@ -27,7 +27,7 @@ constexpr size_t kHugePage = 2u << 20;
 
 char* round_up(void* address, size_t step) {
   const auto value = reinterpret_cast<uintptr_t>(address);
-  return reinterpret_cast<char*>((value + step - 1) / step * step);
+  return static_cast<char*>(address) + (step - value % step) % step;
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ TEST(SafeTensors, RejectsMalformedFiles) {
     return std::string(R"({"a":{"dtype":")") + dtype + R"(","shape":)" + shape +
            R"(,"data_offsets":)" + offsets + "}}";
   };
-  const MalformedCase kBad[] = {
+  const MalformedCase malformed[] = {
       {"not JSON", "{", 0},
       {"not an object", "[]", 0},
       {"leading space", " {}", 0},
@@ -88,7 +88,7 @@ TEST(SafeTensors, RejectsMalformedFiles) {
        R"("b":{"dtype":"U8","shape":[2],"data_offsets":[4,6]}})",
        6},
   };
-  for (const MalformedCase& bad : kBad) {
+  for (const MalformedCase& bad : malformed) {
     const std::string file = make_file(bad.header, std::string(bad.buffer_bytes, '\0'));
     EXPECT_EQ(SafeTensors::parse(file).status().code(), absl::StatusCode::kInvalidArgument)
         << bad.description;

@@ -135,7 +135,7 @@ absl::StatusOr<SentencePieceTokenizer> SentencePieceTokenizer::parse(std::string
                                                       error.detail,
                                                       "); install the package libsentencepiece0"));
   }
-  if (const absl::Status status = check_layout(*library); !status.ok()) return status;
+  if (absl::Status status = check_layout(*library); !status.ok()) return status;
   return SentencePieceTokenizer(std::move(library));
 }
 

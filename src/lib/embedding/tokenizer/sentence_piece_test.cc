@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/file.h"
 
@@ -42,7 +43,8 @@ TEST_F(SentencePiece, IdsFollowXlmRobertaLayout) {
 TEST_F(SentencePiece, AnyWhiteSpaceOrInvalidByteSeparatesWords) {
   EXPECT_EQ(split(""), "<s> </s>");
   for (const std::string space : {" ", "  ", "\t", "\u00a0", "\u0085", "\xFF"}) {
-    EXPECT_EQ(split(space + "the" + space + "bookshop" + space), "<s> ▁the ▁book shop </s>");
+    EXPECT_EQ(split(absl::StrCat(space, "the", space, "bookshop", space)),
+              "<s> ▁the ▁book shop </s>");
   }
 }
 

@@ -29,8 +29,8 @@ const Entry* find_range(const Entry (&table)[kSize], char32_t c) {
   const Entry* entry = std::upper_bound(
       std::begin(table), std::end(table), c,
       [](char32_t value, const Entry& candidate) { return value < candidate.first; });
-  if (entry == std::begin(table) || (--entry)->last < c) return nullptr;
-  return entry;
+  if (entry == std::begin(table) || std::prev(entry)->last < c) return nullptr;
+  return std::prev(entry);
 }
 
 template <class Entry, size_t kSize>
@@ -53,9 +53,8 @@ constexpr char32_t kSyllables = 0xAC00, kLeads = 0x1100, kVowels = 0x1161, kTrai
 constexpr char32_t kVowelCount = 21, kTrailCount = 28, kSyllableCount = 19 * 21 * 28;
 
 void append_decomposed(char32_t c, std::u32string& out) {
-  if (c < 0xC0) {
-    out.push_back(c);
-  } else if (c - kSyllables < kSyllableCount) {
+  if (c < 0xC0) return out.push_back(c);
+  if (c - kSyllables < kSyllableCount) {
     const char32_t index = c - kSyllables;
     out.push_back(kLeads + index / (kVowelCount * kTrailCount));
     out.push_back(kVowels + index / kTrailCount % kVowelCount);

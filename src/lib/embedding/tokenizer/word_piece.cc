@@ -116,9 +116,9 @@ constexpr std::array<Ascii, 0x80> kAscii = [] {
   for (char c = 0x20; c < 0x7F; ++c) {
     const bool alphanumeric =
         (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
-    table[static_cast<size_t>(c)] = alphanumeric ? Ascii::kLetter : Ascii::kSymbol;
+    table[static_cast<unsigned char>(c)] = alphanumeric ? Ascii::kLetter : Ascii::kSymbol;
   }
-  for (const char c : {' ', '\t', '\n', '\r'}) table[static_cast<size_t>(c)] = Ascii::kSpace;
+  for (const char c : {' ', '\t', '\n', '\r'}) table[static_cast<unsigned char>(c)] = Ascii::kSpace;
   return table;
 }();
 
@@ -184,7 +184,7 @@ void WordPieceTokenizer::end_word(Word& word, std::vector<TokenId>& ids) const {
 void WordPieceTokenizer::append_ascii_part(std::string_view part, size_t length_max, Word& word,
                                            std::vector<TokenId>& ids) const {
   for (const char c : part) {
-    switch (kAscii[static_cast<size_t>(c)]) {
+    switch (kAscii[static_cast<unsigned char>(c)]) {
       case Ascii::kControl:
         break;
       case Ascii::kLetter:

@@ -12,6 +12,7 @@ using ::testing::SizeIs;
 
 std::vector<Entry> entries_from(Index first, const std::vector<Term>& terms) {
   std::vector<Entry> entries;
+  entries.reserve(terms.size());
   for (const Term term : terms) {
     entries.push_back({term, first + entries.size(), EntryKind::kNormal, Payload("12345678")});
   }
@@ -20,6 +21,7 @@ std::vector<Entry> entries_from(Index first, const std::vector<Term>& terms) {
 
 std::vector<Index> indexes(const std::vector<Entry>& entries) {
   std::vector<Index> found;
+  found.reserve(entries.size());
   for (const Entry& entry : entries) found.push_back(entry.index);
   return found;
 }

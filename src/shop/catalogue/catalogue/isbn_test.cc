@@ -16,7 +16,7 @@ std::string digits(size_t count) {
 }
 
 // Appends the check digit, found by trying each candidate.
-std::string with_check_digit13(std::string text) {
+std::string with_check_digit13(const std::string& text) {
   for (char check = '0'; check <= '9'; ++check)
     if (valid_isbn13(text + check)) return text + check;
   return "none";

@@ -38,7 +38,7 @@ struct ListOrder {
       return "(SELECT " + value + " FROM catalogue.book WHERE book_id = $3)";
     };
     const std::string beyond = descending ? " <" : " >";
-    const std::string by_title =
+    std::string by_title =
         absl::StrCat("(sort_title, book_id COLLATE \"C\")", key.empty() ? beyond : " >", " (",
                      last("sort_title"), ", $3)");
     if (key.empty()) return by_title;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_cat.h"
 #include "base/text/clean_text.h"
 #include "money/money.h"
 
@@ -146,7 +147,7 @@ std::variant<money::Money, std::string> read_price(std::string_view text,
     if (code.empty())
       return "has the ambiguous currency symbol '" + affix + "'; use a currency code";
     if (currencies.find(code) == std::string_view::npos)
-      return "is in '" + affix + "', but the currency is " + code;
+      return absl::StrCat("is in '", affix, "', but the currency is ", code);
   }
   if (code.empty())
     return "has no currency; add one to the row, or set it for the whole file "

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "absl/strings/str_cat.h"
+
 namespace bookstore::catalogue {
 namespace {
 
@@ -62,7 +64,7 @@ RC_GTEST_PROP(Price, RoundTripsWithEverySeparator, ()) {
       grouped.insert(static_cast<size_t>(at), separator);
     for (const char* point : {".", ","})
       if (std::string_view(separator) != point)
-        RC_ASSERT(minor(grouped + point + fraction) == cents);
+        RC_ASSERT(minor(absl::StrCat(grouped, point, fraction)) == cents);
   }
 }
 

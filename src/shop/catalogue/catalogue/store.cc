@@ -65,12 +65,14 @@ constexpr postgres::Statement kTakeImportLock{"SELECT pg_advisory_xact_lock(1651
 
 std::string contributor_names(const Book& book) {
   std::vector<std::string> names;
+  names.reserve(book.contributors.size());
   for (const Contributor& each : book.contributors) names.push_back(each.name);
   return postgres::array_text(names);
 }
 
 std::string contributor_roles(const Book& book) {
   std::vector<std::string> roles;
+  roles.reserve(book.contributors.size());
   for (const Contributor& each : book.contributors) roles.emplace_back(name_of(each.role));
   return postgres::array_text(roles);
 }
@@ -214,6 +216,7 @@ std::vector<Contributor> read_contributors(const postgres::Row& row) {
   std::vector<std::string> roles = row.texts("contributor_roles");
   roles.resize(names.size());
   std::vector<Contributor> contributors;
+  contributors.reserve(names.size());
   for (size_t i = 0; i < names.size(); ++i)
     contributors.push_back({std::move(names[i]), from_name<Role>(roles[i]).value_or(Role::kOther)});
   return contributors;

@@ -137,6 +137,7 @@ TEST_F(TradeFields, ConnectionRunsMoreStatementsThanItPrepares) {
   const auto lease = pool().acquire(deadline());
   ASSERT_TRUE(lease.ok());
   std::vector<std::string> texts;
+  texts.reserve(postgres::kStatementsMax + 2);
   for (size_t i = 0; i < postgres::kStatementsMax + 2; ++i)
     texts.push_back("SELECT $1::bigint + " + std::to_string(i) + " AS sum");
   postgres::Batch batch(**lease);

@@ -29,7 +29,7 @@ class DownloadTest : public testing::Test {
     serve("/round", {.status = 302, .headers = {{"Location", "/round"}}});
     port_ = std::to_string(*server_.start());
   }
-  void serve(const std::string& path, http::Response response) {
+  void serve(const std::string& path, const http::Response& response) {
     router_.add("GET", path,
                 [this, response](const std::shared_ptr<http::Exchange>& exchange) {
                   ++request_count_;

@@ -56,7 +56,7 @@ absl::StatusOr<bool> change_cover(postgres::Pool& pool, const std::string& book_
                                   const std::vector<postgres::Param>& params,
                                   base::Deadline deadline) {
   bool found = false;
-  const absl::Status status = postgres::in_transaction(
+  absl::Status status = postgres::in_transaction(
       pool, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         // First, because an import also takes the import lock before the cover's row.
         BOOKSTORE_RETURN_IF_ERROR(catalogue::Store::bump_revision(transaction, book_id));

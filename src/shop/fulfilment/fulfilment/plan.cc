@@ -82,6 +82,7 @@ MaybeRejection take_lines(const orders::Order& order, const Balance& balance,
 MaybeRejection take_amount(const orders::Order& order, const Balance& balance, int64_t amount_minor,
                            std::vector<RefundPart>& parts) {
   std::vector<shop::Part> before;
+  before.reserve(balance.lines.size());
   for (const LineBalance& line : balance.lines) before.push_back(line.goods_left);
   for (const LineBalance& line : balance.lines) before.push_back(line.delivery_left);
   std::vector<shop::Part> after = before;

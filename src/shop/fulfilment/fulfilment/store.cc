@@ -221,12 +221,14 @@ void adjust_stock(Change& change, const Refund& refund) {
 
 std::vector<std::string> book_ids_of(const Shipment& shipment) {
   std::vector<std::string> book_ids;
+  book_ids.reserve(shipment.lines.size());
   for (const ShipmentLine& line : shipment.lines) book_ids.push_back(line.book_id);
   return book_ids;
 }
 
 std::vector<int64_t> quantities_of(const Shipment& shipment, int64_t factor = 1) {
   std::vector<int64_t> quantities;
+  quantities.reserve(shipment.lines.size());
   for (const ShipmentLine& line : shipment.lines) quantities.push_back(factor * line.quantity);
   return quantities;
 }

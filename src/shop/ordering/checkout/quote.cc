@@ -53,6 +53,7 @@ absl::StatusOr<std::map<std::string, catalogue::Price>> read_cart_prices(const P
 
 std::vector<std::string> book_ids_of(const std::vector<Item>& items) {
   std::vector<std::string> ids;
+  ids.reserve(items.size());
   for (const Item& item : items) ids.push_back(item.book_id);
   return ids;
 }

@@ -116,7 +116,7 @@ class Runner::Impl {
 
   PaymentWorker& payments() { return payments_; }
 
-  void review(ReviewRequest call, std::function<void(absl::StatusOr<ReviewResult>)> done) {
+  void review(ReviewRequest call, const std::function<void(absl::StatusOr<ReviewResult>)>& done) {
     const bool taken = threads().try_submit(
         [this, call = std::move(call), done] { done(decide_review(context_, call)); });
     if (!taken) done(absl::ResourceExhaustedError("all checkout threads are busy; retry later"));
@@ -258,8 +258,9 @@ absl::StatusOr<Response> Runner::quote(const CartRequest& cart,
                       request_context.traceparent);
 }
 
-void Runner::review(ReviewRequest call, std::function<void(absl::StatusOr<ReviewResult>)> done) {
-  impl_->review(std::move(call), std::move(done));
+void Runner::review(ReviewRequest call,
+                    const std::function<void(absl::StatusOr<ReviewResult>)>& done) {
+  impl_->review(std::move(call), done);
 }
 
 absl::Status Runner::mark_payment_due(const ids::OrderId& order_id, base::Deadline deadline) {
@@ -267,8 +268,8 @@ absl::Status Runner::mark_payment_due(const ids::OrderId& order_id, base::Deadli
 }
 
 void Runner::check_payment(PaymentCheck request,
-                           std::function<void(absl::StatusOr<PaymentCheckResult>)> done) {
-  impl_->payments().check(std::move(request), std::move(done));
+                           const std::function<void(absl::StatusOr<PaymentCheckResult>)>& done) {
+  impl_->payments().check(std::move(request), done);
 }
 
 absl::StatusOr<bool> Runner::cancel_payment(const ids::OrderId& order_id, base::Deadline deadline) {

@@ -153,7 +153,7 @@ class Runner {
 
   // Applies a decision on an order in review (submission/review.h). `done` is called exactly once,
   // on a pool thread, or inline with RESOURCE_EXHAUSTED if no thread is free.
-  void review(ReviewRequest call, std::function<void(absl::StatusOr<ReviewResult>)> done);
+  void review(ReviewRequest call, const std::function<void(absl::StatusOr<ReviewResult>)>& done);
 
   // Makes a worker read the order's payment from the provider at once (docs/protocol.md A10).
   // Returns OK once that is durable, and also if no such order awaits its payment. Blocks on the
@@ -163,7 +163,7 @@ class Runner {
   // and advances the order. `done` is called exactly once: on a thread that may block, or inline
   // with RESOURCE_EXHAUSTED if none is free. Any other error is the database's.
   void check_payment(PaymentCheck request,
-                     std::function<void(absl::StatusOr<PaymentCheckResult>)> done);
+                     const std::function<void(absl::StatusOr<PaymentCheckResult>)>& done);
   // Rejects an order that awaits its payment as `payment_abandoned`. Returns false if there is no
   // such order. Blocks on the database.
   absl::StatusOr<bool> cancel_payment(const ids::OrderId& order_id, base::Deadline deadline);

@@ -270,7 +270,7 @@ absl::StatusOr<ClusterId> begin_new_cluster(postgres::Transaction& transaction,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto recorded_id, postgres::one<std::string>(locked));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto highest, postgres::one<HighestValues>(transaction.query(
                                                      kReadHighest, {kPlausibleTermMax})));
-  const ClusterId id = next_id(recorded_id, known, highest.now_s, random);
+  ClusterId id = next_id(recorded_id, known, highest.now_s, random);
   const uint64_t term = std::max(highest.term, known.highest_term) + kTermGap;
   uint64_t index = std::max(highest.index, known.highest_index) + kIndexGap;
   BOOKSTORE_ASSIGN_OR_RETURN(

@@ -441,6 +441,7 @@ TEST_F(ClientTest, ConcurrentSubmitsEachCompleteOnce) {
   std::atomic<int> accepted{0};
   {
     std::vector<std::jthread> shoppers;
+    shoppers.reserve(kSubmits);
     for (int i = 0; i < kSubmits; ++i) {
       shoppers.emplace_back([&, i] {
         executor::SubmitRequest request;

@@ -187,7 +187,7 @@ std::string no_leader_issue(const ClusterReport& report, const Voters& voters) {
     return absl::StrCat("no leader: ", voters.available, " of ", voters.total,
                         " members respond, but none has a log that matches the database");
   }
-  const std::string issue =
+  std::string issue =
       voters.total == 0
           ? absl::StrCat("no leader: no responding member belongs to the cluster; ", kEffect)
           : absl::StrCat("no leader: ", voters.available, " of ", voters.total,

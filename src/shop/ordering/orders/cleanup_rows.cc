@@ -60,7 +60,7 @@ absl::StatusOr<std::vector<std::string>> write_cleanup(postgres::Pool& pool,
   // One batch is one transaction.
   postgres::Batch batch(*lease);
   batch.add(kStep, {ids, tries, finals, retry_ms});
-  add_histories(batch, std::move(histories));
+  add_histories(batch, histories);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   return postgres::all<std::string>(results[0]);
 }

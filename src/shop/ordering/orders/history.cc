@@ -133,7 +133,7 @@ bool covers_clock(const std::vector<causality::Event>& events, const std::string
 
 }  // namespace
 
-void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories) {
+void add_histories(postgres::Batch& batch, const std::vector<HistoryRow>& histories) {
   // A row's overhead exceeds its payload, so histories of the same order and attempt share one row,
   // stored under the smallest host name.
   struct MergedRow {
@@ -159,12 +159,12 @@ void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories) {
   batch.add(kAppend, {ids, attempts, hosts, events});
 }
 
-absl::Status append_histories(postgres::Pool& pool, std::vector<HistoryRow> histories,
+absl::Status append_histories(postgres::Pool& pool, const std::vector<HistoryRow>& histories,
                               base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
   postgres::Batch batch(*lease);
   batch.add(kRelaxed, {});
-  add_histories(batch, std::move(histories));
+  add_histories(batch, histories);
   return batch.run(deadline).status();
 }
 
@@ -182,8 +182,7 @@ absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const ids::Or
   BOOKSTORE_ASSIGN_OR_RETURN(const auto order, postgres::one<TimelineOrder>(results[0]));
   const bool complete =
       order.cleaned_up && terminal(order.state) && covers_clock(events, order.clock);
-  StoredTimeline stored{order.checked_attempt, order.cleaned_up,
-                        causality::make_timeline(std::move(events))};
+  StoredTimeline stored{order.checked_attempt, order.cleaned_up, causality::make_timeline(events)};
   stored.expired = order.history_deleted;
   stored.timeline.in_progress = !complete && !stored.expired;
   return stored;
@@ -198,8 +197,9 @@ absl::StatusOr<std::vector<AbandonedAttempt>> read_abandoned_attempts(postgres::
     add_events(row, events[static_cast<int32_t>(row.int64("attempt"))]);
   }));
   std::vector<AbandonedAttempt> attempts;
-  for (auto& [attempt, its_events] : events) {
-    attempts.push_back({attempt, causality::make_timeline(std::move(its_events))});
+  attempts.reserve(events.size());
+  for (const auto& [attempt, its_events] : events) {
+    attempts.push_back({attempt, causality::make_timeline(its_events)});
   }
   return attempts;
 }

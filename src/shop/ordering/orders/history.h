@@ -40,10 +40,10 @@ struct HistoryRow {
 
 // Adds a statement to `batch` that appends the histories, with one row per order and attempt.
 // Duplicates are harmless, because readers deduplicate events.
-void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories);
+void add_histories(postgres::Batch& batch, const std::vector<HistoryRow>& histories);
 
 // Appends the histories in a separate transaction with asynchronous commit.
-absl::Status append_histories(postgres::Pool& pool, std::vector<HistoryRow> histories,
+absl::Status append_histories(postgres::Pool& pool, const std::vector<HistoryRow>& histories,
                               base::Deadline deadline);
 
 // The stored history of the attempt that produced the order's outcome (checked_attempt) and of all

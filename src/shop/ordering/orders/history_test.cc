@@ -47,8 +47,8 @@ class HistoryRows : public OrdersStore {
   HistoryRow row(const ids::OrderId& id, int32_t attempt, History& history) {
     return {id.value, attempt, history.host(), history.take()};
   }
-  void append(std::vector<HistoryRow> rows) {
-    const auto done = append_histories(database().pool(), std::move(rows), deadline());
+  void append(const std::vector<HistoryRow>& rows) {
+    const auto done = append_histories(database().pool(), rows, deadline());
     ASSERT_TRUE(done.ok()) << done;
   }
   StoredTimeline timeline(const ids::OrderId& id) {

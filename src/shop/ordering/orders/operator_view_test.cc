@@ -129,6 +129,7 @@ TEST_F(OperatorViews, SearchMatchesNameEmailAndOrderId) {
 
 TEST_F(OperatorViews, SearchByNameStopsAtItsLimitAndContinuesFromThere) {
   std::vector<std::string> ids;
+  ids.reserve(3);
   for (int i = 0; i < 3; ++i) ids.push_back(order(State::kInReview).value);
   std::ranges::sort(ids);
   const auto search = [&](const std::string& text, const std::string& after) {

@@ -191,7 +191,7 @@ absl::StatusOr<size_t> apply_retention(postgres::Pool& pool, const RetentionBatc
   BOOKSTORE_CHECK(batch.period_ms > 0, "retention period of ", batch.period_ms, " ms");
   const RuleStatements statements = statements_of(batch.rule);
   std::vector<std::string> order_ids;
-  const absl::Status done =
+  absl::Status done =
       postgres::in_transaction(pool, deadline, [&](Transaction& transaction) -> absl::Status {
         order_ids.clear();
         BOOKSTORE_ASSIGN_OR_RETURN(const bool locked,
@@ -225,7 +225,7 @@ absl::StatusOr<std::string> fraud_record_of(postgres::Pool& pool, const ids::Ord
 absl::StatusOr<Erasure> erase_customer(postgres::Pool& pool, const std::string& email,
                                        ErasureMode mode, base::Deadline deadline) {
   Erasure erasure;
-  const absl::Status done =
+  absl::Status done =
       postgres::in_transaction(pool, deadline, [&](Transaction& transaction) -> absl::Status {
         BOOKSTORE_RETURN_IF_ERROR(transaction.query(kLockRetention).status());
         BOOKSTORE_ASSIGN_OR_RETURN(

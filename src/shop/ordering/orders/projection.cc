@@ -80,6 +80,7 @@ std::string join_clocks(const std::string& row, const std::string& transition) {
 absl::StatusOr<std::map<std::string, std::string>> joined_clocks(
     postgres::Transaction& transaction, const std::map<std::string, Transition>& by_id) {
   std::vector<std::string> ids;
+  ids.reserve(by_id.size());
   for (const auto& [id, transition] : by_id) ids.push_back(id);
   BOOKSTORE_ASSIGN_OR_RETURN(auto clocks,
                              postgres::by_key<std::string>(transaction.query(kClocks, {ids})));

@@ -103,6 +103,7 @@ TEST_F(Review, OneOfConcurrentDecisionsWins) {
   const OrderForReview order = read_for_review(id);
   std::atomic<int> won{0};
   std::vector<std::thread> operators;
+  operators.reserve(6);
   for (int at = 0; at < 6; ++at) {
     operators.emplace_back([&, approves = at % 2 == 0] {
       if (decide(approves ? approval(order) : rejection(order))) ++won;

@@ -64,9 +64,11 @@ TEST_F(OrdersStore, ClaimedOrderCanBeReadBack) {
 TEST_F(OrdersStore, OneOfConcurrentClaimsWithSameKeyWins) {
   constexpr int kRequests = 8;
   std::vector<Claim> claims;
+  claims.reserve(kRequests);
   for (int at = 0; at < kRequests; ++at) claims.push_back(new_claim());
   std::atomic<int> won{0}, lost{0};
   std::vector<std::thread> threads;
+  threads.reserve(claims.size());
   for (const Claim& each : claims) {
     threads.emplace_back([&, each] {
       const auto leased = store_->claim(each, deadline());
@@ -188,6 +190,7 @@ TEST_F(OrdersStore, OneOfConcurrentCorrectionsGetsKey) {
   }
   std::atomic<int> won{0}, lost{0};
   std::vector<std::thread> threads;
+  threads.reserve(tabs.size());
   for (const Claim& tab : tabs) {
     threads.emplace_back([&, tab] {
       const auto leased = store_->claim(tab, deadline());
@@ -248,6 +251,7 @@ TEST_F(OrdersStore, EachExpiredSubmissionIsTakenOverByOneWorker) {
 
   std::vector<std::vector<TakenOverOrder>> taken(4);
   std::vector<std::thread> workers;
+  workers.reserve(taken.size());
   for (auto& mine : taken) {
     workers.emplace_back([&] { mine = *store_->take_over_expired(4, 5'000, 120'000, deadline()); });
   }
@@ -285,6 +289,7 @@ TEST_F(OrdersStore, OrderIsAbandonedOnlyTenMinutesAfterLeaseExpiry) {
 // classify_projection().
 TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
   std::vector<LeasedOrder> orders;
+  orders.reserve(6);
   for (int at = 0; at < 6; ++at) orders.push_back(submitting());
   std::vector<IndexedState> model(orders.size(), {State::kSubmitting, 0});
   constexpr std::array kTargets = {State::kAccepted,       State::kExecuting, State::kCompleted,

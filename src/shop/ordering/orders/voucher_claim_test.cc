@@ -137,6 +137,7 @@ TEST_F(VoucherClaim, LockedVoucherDoesNotBlockClaimsWithoutALimit) {
   Store store(pool);
   lock();
   std::vector<PendingClaim> waiting;
+  waiting.reserve(8);
   for (int i = 0; i < 8; ++i) waiting.push_back(start_claim(store));
   wait_for_blocked_claims(1);
   Claim unlimited = voucher_claim();

@@ -8,8 +8,10 @@ namespace {
 const std::string kOfferIsbn = "9780306406157";
 
 Book stored_offer(std::string id, Condition condition, std::string note = "") {
-  return {
-      .id = std::move(id), .isbn13 = kOfferIsbn, .condition = condition, .condition_note = note};
+  return {.id = std::move(id),
+          .isbn13 = kOfferIsbn,
+          .condition = condition,
+          .condition_note = std::move(note)};
 }
 
 BookRow priced_row(Condition condition, std::string note = "") {

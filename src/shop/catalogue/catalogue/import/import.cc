@@ -31,7 +31,7 @@ template <class Result, class Work>
 absl::StatusOr<Result> run_transaction(const ImportOptions& options, postgres::Pool& pool,
                                        base::Deadline deadline, Work work) {
   std::optional<Result> result;
-  const absl::Status status = postgres::in_transaction(
+  absl::Status status = postgres::in_transaction(
       pool, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         BOOKSTORE_ASSIGN_OR_RETURN(result, work(transaction));
         return options.dry_run ? absl::CancelledError("dry run") : absl::OkStatus();

@@ -279,6 +279,7 @@ class ImportBatch {
 
   absl::Status write_books() {
     std::vector<Book> books;
+    books.reserve(accepted_.size());
     for (const auto& [id, row] : accepted_) books.push_back(row.book);
     BOOKSTORE_ASSIGN_OR_RETURN(const UpsertReport written, Store::upsert(transaction_, books));
     report_.inserted = written.inserted;

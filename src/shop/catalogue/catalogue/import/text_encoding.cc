@@ -18,7 +18,7 @@ enum class ByteOrder { kLittle, kBig };
 // WHATWG Encoding Standard specifies for Windows-1252.
 DecodedText convert_to_utf8(std::string_view bytes, const char* encoding, size_t unit_size) {
   const iconv_t converter = iconv_open("UTF-8", encoding);
-  if (converter == reinterpret_cast<iconv_t>(-1))
+  if (reinterpret_cast<intptr_t>(converter) == -1)
     return {"", "", std::string("cannot be read: iconv failed to load the encoding ") + encoding};
   const std::unique_ptr<void, int (*)(iconv_t)> closer(converter, iconv_close);
 

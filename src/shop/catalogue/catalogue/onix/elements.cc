@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -125,6 +124,7 @@ const XmlElement& first_of_type(const XmlElement& parent, std::string_view compo
 }
 
 const XmlElement& block(const XmlElement& product, std::string_view name) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): every result is part of the argument.
   return has(product, name) ? first(product, name) : product;
 }
 
@@ -203,15 +203,15 @@ std::string iso_date(std::string_view date) {
 }
 
 std::string iso_time(const std::string& date) {
-  const std::string day = iso_date(date);
+  std::string day = iso_date(date);
   const size_t at = date.find('T');
   if (at == std::string::npos || day.size() != 10 || day < "1971" || day > "9999") return day;
   const std::string time = absl::StrReplaceAll(date.substr(at + 1), {{":", ""}});
-  const auto minutes = [&](size_t start) {
-    int hour = 0, minute = 0;
-    std::sscanf(time.c_str() + start, "%2d%2d", &hour, &minute);
-    return int64_t{hour} * 60 + minute;
+  const auto two_digits = [&](size_t start) -> int64_t {
+    const std::string digits = time.substr(std::min(start, time.size()), 2);
+    return !digits.empty() && absl::ascii_isdigit(digits[0]) ? std::stoi(digits) : 0;
   };
+  const auto minutes = [&](size_t start) { return two_digits(start) * 60 + two_digits(start + 2); };
   const size_t zone = time.find_first_of("+-");
   const int64_t offset =
       zone == std::string::npos ? 0 : (time[zone] == '+' ? 1 : -1) * minutes(zone + 1);

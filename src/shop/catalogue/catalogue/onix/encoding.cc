@@ -68,7 +68,7 @@ bool is_stray_control(uint32_t code) {
 
 Decoder::Converter Decoder::open(const std::string& encoding) {
   const iconv_t converter = iconv_open("UTF-8", encoding.c_str());
-  return {converter == reinterpret_cast<iconv_t>(-1) ? nullptr : converter, iconv_close};
+  return {reinterpret_cast<intptr_t>(converter) == -1 ? nullptr : converter, iconv_close};
 }
 
 absl::StatusOr<Decoder> Decoder::detect(std::string_view start) {

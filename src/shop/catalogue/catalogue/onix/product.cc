@@ -36,7 +36,7 @@ std::string join_words(const std::string& left, const std::string& right) {
 
 std::string title_text(const XmlElement& element) {
   const std::string prefix = text(element, "TitlePrefix");
-  const std::string rest = text(element, "TitleWithoutPrefix");
+  std::string rest = text(element, "TitleWithoutPrefix");
   if (!prefix.empty() && !rest.empty()) return join_words(prefix, rest);
   for (const std::string_view name :
        {"TitleText", "DistinctiveTitle", "TitleOfSeries", "TitleOfSet"}) {
@@ -59,6 +59,7 @@ const XmlElement& main_title(const XmlElement& parent) {
 
 // `levels` is from code list 149: 01 is the product, 02 a collection and 03 a subcollection.
 const XmlElement& title_element(const XmlElement& title, std::string_view levels) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): every result is part of the argument.
   if (!has(title, "TitleElement")) return title;
   const XmlElement& only = first(title, "TitleElement");
   if (!has(only, "TitleElementLevel")) return only;

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "absl/strings/str_cat.h"
 #include "catalogue/onix/test_feed.h"
 
 namespace bookstore::catalogue::onix_test {
@@ -146,7 +147,7 @@ TEST(OnixAvailability, BookIsForthcomingUntilItsEmbargoEnds) {
                                       std::pair("20310615", Availability::kAvailable)}) {
     const std::string stocked = tag("ProductAvailability", "21"), date = tag("Date", day);
     const auto embargo = [&](const std::string& name) {
-      return tag(name, tag(name + "Role", "02") + date);
+      return tag(name, absl::StrCat(tag(name + "Role", "02"), date));
     };
     for (const std::string& blocks :
          {supply(stocked + embargo("SupplyDate")), tag("SupplyDetail", stocked + tag("j143", day)),

@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "catalogue/search/filter_sql.h"
 #include "catalogue/search/rank_fusion.h"
@@ -35,9 +36,8 @@ constexpr postgres::Statement kFoldQuery{"SELECT catalogue.fold($1) AS folded"};
 std::string coverage_sql() {
   std::string sql;
   for (size_t term = 1; term <= KeywordSearch::kTermsMax; ++term) {
-    const std::string at = "[" + std::to_string(term) + "]";
-    sql += (term == 1 ? "" : " + ") + ("CASE WHEN b.search @@ ($3::tsquery[])" + at) +
-           " THEN ($4::float8[])" + at + " ELSE 0 END";
+    absl::StrAppend(&sql, term == 1 ? "" : " + ", "CASE WHEN b.search @@ ($3::tsquery[])[", term,
+                    "] THEN ($4::float8[])[", term, "] ELSE 0 END");
   }
   return sql;
 }

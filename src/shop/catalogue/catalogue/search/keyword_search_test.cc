@@ -15,7 +15,6 @@ using postgres::TestDatabase;
 using testing::Contains;
 using testing::ElementsAre;
 using testing::IsEmpty;
-using testing::Not;
 
 class KeywordSearchTest : public testing::Test {
  protected:
@@ -364,6 +363,7 @@ TEST_F(KeywordSearchTest, FindsSurnameInOtherTransliterations) {
       {"Turgenjew", {"Turgenev", "Tourgueniev"}},
       {"Шолохов", {"Sholokhov", "Scholochow", "Cholokhov", "Sjolochov"}}};
   std::vector<Book> books;
+  books.reserve(spellings.size());
   for (const auto& [name, others] : spellings)
     books.push_back(book("name-" + std::to_string(books.size()), "Works", name, "en", "x", ""));
   put(books);

@@ -101,6 +101,7 @@ std::vector<std::string> fuse(std::span<const ScoredBook> keyword,
   std::stable_sort(ranked.begin(), ranked.end(),
                    [](const auto& a, const auto& b) { return a.second > b.second; });
   std::vector<std::string> ids;
+  ids.reserve(ranked.size());
   for (const auto& [id, score] : ranked) ids.emplace_back(id);
   return ids;
 }

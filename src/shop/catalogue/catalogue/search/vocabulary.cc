@@ -226,6 +226,7 @@ absl::StatusOr<std::vector<std::vector<Expansion>>> find_alternatives(
     postgres::Connection& connection, const std::vector<QueryTerm>& terms,
     base::Deadline deadline) {
   std::vector<std::string> texts;
+  texts.reserve(terms.size());
   for (const QueryTerm& word : terms) texts.push_back(word.text);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              connection.query(kFindAlternatives, {texts}, deadline));

@@ -406,7 +406,7 @@ std::string exported_price(const money::Money& price) {
 }  // namespace
 
 std::string tables::exported_cell(const std::string& value) {
-  const std::string text = guard(value);
+  std::string text = guard(value);
   // A spreadsheet in some countries splits at semicolons, which could expose a formula.
   if (text.find_first_of(",;\"\r\n\t") == text.npos) return text;
   return "\"" + absl::StrReplaceAll(text, {{"\"", "\"\""}}) + "\"";
@@ -438,6 +438,7 @@ std::string export_header() {
 std::string export_record(const Book& book, std::optional<int64_t> stock,
                           std::string_view cover_url) {
   std::vector<std::string> contributors;
+  contributors.reserve(book.contributors.size());
   for (const Contributor& person : book.contributors)
     contributors.push_back(person.name + " (" + std::string(name_of(person.role)) + ")");
   const auto number = [](auto value) { return value ? std::to_string(*value) : ""; };

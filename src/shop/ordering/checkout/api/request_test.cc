@@ -45,6 +45,7 @@ std::vector<std::string> field_errors(const json::Value& body) {
   const BadRequest bad = rejected(json::write(body));
   EXPECT_EQ(bad.status, 422);
   std::vector<std::string> errors;
+  errors.reserve(bad.errors.size());
   for (const FieldError& error : bad.errors) errors.push_back(error.pointer + " " + error.code);
   return errors;
 }

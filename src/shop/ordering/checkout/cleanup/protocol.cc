@@ -7,8 +7,8 @@ namespace bookstore::checkout {
 
 using causality::VectorClock;
 
-CleanupProtocol::CleanupProtocol(std::string host, const VectorClock& outcome_clock, size_t targets,
-                                 const VectorClock& final_clock)
+CleanupProtocol::CleanupProtocol(const std::string& host, const VectorClock& outcome_clock,
+                                 size_t targets, const VectorClock& final_clock)
     : history_(host, outcome_clock),
       sealed_(targets, Seal::kNoResponse),
       cleared_(targets, Clear::kNoResponse),

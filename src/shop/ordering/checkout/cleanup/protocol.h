@@ -33,8 +33,8 @@ class CleanupProtocol {
   // `host` is this worker's name in vector clocks and `outcome_clock` is the clock stored with the
   // checkout's outcome. A non-empty `final_clock` was stored by an earlier run, and the protocol
   // resumes at the Clear phase.
-  CleanupProtocol(std::string host, const causality::VectorClock& outcome_clock, size_t targets,
-                  const causality::VectorClock& final_clock);
+  CleanupProtocol(const std::string& host, const causality::VectorClock& outcome_clock,
+                  size_t targets, const causality::VectorClock& final_clock);
 
   bool needs_seal(size_t target) const;
   // Records a send event and returns the clock to put in the Seal.

@@ -223,6 +223,7 @@ TEST_F(RunnerTest, StalledCheckoutDoesNotCreateNewOrder) {
 
 TEST_F(RunnerTest, ConcurrentRequestsWithSameKeyCreateOneOrder) {
   std::vector<std::future<Response>> futures;
+  futures.reserve(12);
   for (int at = 0; at < 12; ++at) futures.push_back(begin(cart()));
   std::set<std::string> bodies;
   for (auto& future : futures) {

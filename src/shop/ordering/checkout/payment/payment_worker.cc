@@ -245,7 +245,7 @@ absl::Status PaymentWorker::mark_due(const ids::OrderId& order_id, base::Deadlin
 }
 
 void PaymentWorker::check(PaymentCheck request,
-                          std::function<void(absl::StatusOr<PaymentCheckResult>)> done) {
+                          const std::function<void(absl::StatusOr<PaymentCheckResult>)>& done) {
   const bool taken = checks_.try_submit([this, request = std::move(request), done] {
     std::optional<orders::TakenOverOrder> to_submit;
     done(run_check(request, to_submit));

@@ -73,7 +73,8 @@ class PaymentWorker {
 
   // See the methods of Runner.
   absl::Status mark_due(const ids::OrderId& order_id, base::Deadline deadline);
-  void check(PaymentCheck request, std::function<void(absl::StatusOr<PaymentCheckResult>)> done);
+  void check(PaymentCheck request,
+             const std::function<void(absl::StatusOr<PaymentCheckResult>)>& done);
   absl::StatusOr<bool> cancel(const ids::OrderId& order_id, base::Deadline deadline);
 
  private:

@@ -94,10 +94,12 @@ TEST_F(CardBudget, AllowsFifteenOfTwoHundredDeclinedCardsAtAnyPace) {
 
 TEST_F(CardBudget, ConcurrentReservationsDoNotExceedBudget) {
   std::vector<LeasedOrder> orders;
+  orders.reserve(60);
   for (int card = 0; card < 60; ++card) orders.push_back(new_order());
   std::atomic<size_t> allowed = 0;
   {
     std::vector<std::jthread> threads;
+    threads.reserve(orders.size());
     for (size_t card = 0; card < orders.size(); ++card) {
       threads.emplace_back([&, card] {
         const std::string key = std::to_string(card);

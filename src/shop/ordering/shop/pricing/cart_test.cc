@@ -21,6 +21,7 @@ Breakdown breakdown_of(const std::vector<TaxedLine>& lines, Discount discount,
 // Returns the lines' goods, then their shares of the delivery.
 std::vector<Part> parts_of(const Breakdown& order) {
   std::vector<Part> parts;
+  parts.reserve(order.lines.size());
   for (const LineParts& line : order.lines) parts.push_back(line.goods);
   for (const LineParts& line : order.lines) parts.push_back(line.delivery);
   return parts;

@@ -91,7 +91,7 @@ int64_t Field::integer(int64_t min, int64_t max) const {
 
 std::string Field::text(size_t bytes_max) const {
   const std::string raw = present() ? node_->value_exact<std::string>().value_or("") : "";
-  const std::string line = base::clean_text(raw);
+  std::string line = base::clean_text(raw);
   const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
   if (!line.empty() && line.size() <= bytes_max && std::ranges::none_of(raw, is_control))
     return line;

@@ -45,6 +45,7 @@ TEST_F(VoucherAttemptsTest, LimitedClientGetsTheSameResultForKnownAndUnknownCode
 TEST_F(VoucherAttemptsTest, ConcurrentGuessesDoNotExceedTheBurst) {
   std::atomic<int> admitted = 0;
   std::vector<std::jthread> threads;
+  threads.reserve(8);
   for (int i = 0; i < 8; ++i) threads.emplace_back([&] { admitted += guesses_of("192.0.2.1"); });
   threads.clear();
   EXPECT_EQ(admitted, 10);

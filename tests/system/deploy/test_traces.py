@@ -11,6 +11,7 @@ import ssl
 import subprocess
 import threading
 import time
+import urllib.error
 import urllib.request
 import uuid
 
@@ -133,7 +134,11 @@ def buy(platform, headers=None, card=None):
     key = str(uuid.uuid4())
     request = urllib.request.Request(f"{platform.url}/v1/checkout", json.dumps(body).encode(),
                                      {"Content-Type": "application/json", "Idempotency-Key": key, **(headers or {})})
-    with urllib.request.urlopen(request, timeout=30) as response:
+    try:
+        response = urllib.request.urlopen(request, timeout=30)
+    except urllib.error.HTTPError as error:
+        pytest.fail(f"the checkout of {body['customer']} returned {error.read()}")
+    with response:
         order = json.load(response)
         _, trace, _, flags = response.headers["traceparent"].split("-")
     return Purchase(order["id"], trace, flags == "01",

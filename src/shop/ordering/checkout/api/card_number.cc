@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "base/text/clean_text.h"
 #include "json/json.h"
 #include "validation/card.h"
@@ -63,6 +64,26 @@ bool is_card_number(const DigitRun& run) {
   return false;
 }
 
+// Returns the length of the UUID, with or without hyphens, that `text` starts with, or 0.
+size_t uuid_length(std::string_view text) {
+  const std::string_view word =
+      text.substr(0, text.substr(0, 37).find_first_not_of("0123456789abcdefABCDEF-"));
+  const bool hyphenated = word.size() == 36;
+  if (word.size() != 32 && !hyphenated) return 0;
+  for (size_t i = 0; i < word.size(); ++i) {
+    if ((word[i] == '-') != (hyphenated && (i == 8 || i == 13 || i == 18 || i == 23))) return 0;
+  }
+  return word.find_first_not_of("0123456789-") == word.npos ? 0 : word.size();
+}
+
+// A random UUID, as in a generated e-mail address, can contain a valid card number by chance.
+void mask_uuids(std::string& text) {
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (i == 0 || !absl::ascii_isalnum(text[i - 1]))
+      std::fill_n(&text[i], uuid_length(std::string_view(text).substr(i)), 'x');
+  }
+}
+
 }  // namespace
 
 bool mistyped_card_number(std::string_view digits) {
@@ -84,6 +105,7 @@ std::string masked_card_number(std::string_view digits) {
 
 bool contains_card_number(std::string_view text) {
   std::string code = base::clean_code(text);
+  mask_uuids(code);
   DigitRun run;
   run.digits.reserve(code.size());
   bool found = false;

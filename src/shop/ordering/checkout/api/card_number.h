@@ -16,7 +16,7 @@ std::string masked_card_number(std::string_view digits);
 
 // Returns true if `text` contains a card number, allowing for common separators and non-ASCII
 // digits. Used to keep card numbers out of stored fields. A few phone and order numbers that match
-// a card's prefix, length and check digit are false positives.
+// a card's prefix, length and check digit are false positives. Digits in a UUID are ignored.
 bool contains_card_number(std::string_view text);
 
 }  // namespace bookstore::checkout

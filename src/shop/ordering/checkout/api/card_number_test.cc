@@ -22,6 +22,9 @@ TEST(CardNumber, IsDetectedInAnyFormat) {
            "4222222222222",        // Legacy Visa, 13 digits
            "Mill Lane 7 4012 8888 8888 1881",
            "4012 8888 8888 1881 12/30 123",
+           "ada4012888888881881@example.org",
+           "a-4012-8888-8888-1881-1230-123-0",
+           "9f1c2d3e-5a6b-4c7d-8e9f-0a1b2c3d4e5f 4012888888881881",
        }) {
     EXPECT_TRUE(contains_card_number(text)) << text;
   }
@@ -38,6 +41,8 @@ TEST(CardNumber, OtherNumbersAreNotDetected) {
            "Order 501234567896",
            "Packstation 145, 12345678",
            "978-0-14-143951-8",
+           "9f1c2d3e4012888888881881fa0b1c2d@example.org",
+           "ada.9f1c2d3e-5a6b-4c7d-4012-888888881881@example.org",
            "DE89 3704 0044 0532 0130 00",
            "00340434161094000009",  // Parcel tracking number
            "1 2 3 4 5 6 7 8 9 10 11 12 13",

@@ -43,6 +43,11 @@ def exported(commands):
     return dict(word.split("=", 1) for line in commands if line.startswith("export ") for word in shlex.split(line)[1:])
 
 
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        return free.getsockname()[1]
+
+
 class Installation:
     """An installed tree, a folder for its user, and a PostgreSQL server that is not started yet."""
 
@@ -245,10 +250,10 @@ def test_installed_orchestrator_serves_the_pages_and_reports_that_it_has_no_logs
     ("bookstore logs", 3, "kubectl logs"),
     ("bookstore down", 0, "systemctl stop"),
     ("bookstore keys rotate", 1, "--key-file"),
-    ("bookstore up", 1, "cannot create the folder"),
+    ("bookstore up --http PORT", 1, "cannot create the folder"),
 ])
 def test_operator_command_works_remotely_or_names_the_alternative(remote, command, exits, expected):
-    assert expected in remote.run(command.replace("ORDER", remote.order), exits)
+    assert expected in remote.run(command.replace("ORDER", remote.order).replace("PORT", str(free_port())), exits)
 
 
 def test_import_reads_a_file(remote):
@@ -296,8 +301,7 @@ def test_idle_exits_with_zero_on_sigterm(installed):
 
 
 def test_service_account_runs_a_platform_from_the_installed_tree(installed):
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    port = free_port()
     options = {"variables": {}, "writable": True, "shell": True}  # initdb uses the shell
     try:
         installed.run(f"bookstore up --detach --executors 1 --http {port}", **options)

@@ -33,14 +33,20 @@ def test_growing_to_three_members_and_shrinking_keeps_every_order(platform):
 
 @pytest.mark.long
 def test_resize_removes_the_leader_and_adds_members_that_kept_their_logs(platform):
-    platform.up()
+    platform.up("--fault-injection")  # The members then listen on TCP ports.
+    with pytest.raises(AssertionError):  # Only `up` can change the number of a platform's processes.
+        platform.run("cluster", "resize", 1)
+    members = ",".join(member["address"] for member in platform.json("cluster", "status")["members"])
+
+    def resize(*arguments):
+        platform.run("cluster", "resize", *arguments, "--members", members)
+        return [member["id"] for member in platform.json("cluster", "status")["members"] if member["role"] != "non_member"]
+
     platform.run("cluster", "transfer", 3)
-    for size, quorum in [(1, 1), (1, 1), (3, 2)]:
-        platform.run("cluster", "resize", size)
-        assert platform.json("cluster", "status")["quorum"] == quorum
-    platform.run("cluster", "resize", 5, "--prepare")
+    platform.run("cluster", "remove", 1)
+    assert [resize(1), resize(1), resize(3), resize(5, "--prepare")] == [[1], [1], [1, 2, 3], [1, 2, 3]]
     with pytest.raises(AssertionError):  # Members 4 and 5 do not run.
-        platform.run("cluster", "resize", 5, "--wait", 0)
+        resize(5, "--wait", 0)
 
 
 @pytest.mark.long

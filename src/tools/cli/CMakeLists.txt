@@ -17,6 +17,7 @@ bookstore_library(NAME cli LAYER 7
   HDRS admin_client.h cli.h command_line.h command_summary.h commands.h exit_code.h shop.h
        audit/audit.h audit/causality_check.h audit/damaged_orders.h audit/provider_ledger.h audit/refund_queries.h
        catalogue/embed_jsonl.h catalogue/import_report_text.h
+       cluster/cluster_connection.h
        demo/demo.h demo/fault_server.h demo/shop_client.h
        fraud/backtest_report.h fraud/past_orders.h
        local/readiness_text.h
@@ -32,7 +33,7 @@ bookstore_library(NAME cli LAYER 7
        audit/provider_ledger.cc
        catalogue/embed_command.cc catalogue/embed_jsonl.cc catalogue/export_command.cc catalogue/import_command.cc
        catalogue/import_report_text.cc
-       cluster/breakers_command.cc cluster/cluster_command.cc
+       cluster/breakers_command.cc cluster/cluster_command.cc cluster/cluster_connection.cc cluster/resize_command.cc
        demo/demo.cc demo/fault_server.cc demo/shop_client.cc demo/smoke.cc
        deploy/archive_command.cc deploy/migrate_command.cc deploy/secrets_command.cc
        fraud/backtest_command.cc fraud/backtest_report.cc fraud/fraud_command.cc fraud/model_commands.cc

@@ -40,6 +40,7 @@ void add_check(CommandLine& line);
 void add_embed(CommandLine& line);
 
 // Subcommands that are not in the file of their parent.
+void add_resize(CommandLine& line, CLI::App* cluster);
 void add_force_new(CommandLine& line, CLI::App* cluster);
 void add_fraud_backtest(CommandLine& line, CLI::App* fraud);
 void add_fraud_model_commands(CommandLine& line, CLI::App* fraud);

@@ -88,6 +88,10 @@ std::string Node::not_ready_reason(const Member::Status& standing) const {
   if (!replica().health().ok()) return base::describe(replica().health());
   if (!replica().outdated().empty()) return replica().outdated();
   const bool is_active = standing.state == Member::State::kActive;
+  const raft::Core& core = replica().driver().node().core();
+  if (is_active && standing.closure.code == cluster_record::kLogOlder &&
+      !core.tracker().config().is_member(core.id()))
+    return "this member is not in the cluster: stop it, or add it with './bookstore cluster add'";
   if (is_active && !standing.closure.code.empty()) return standing.closure.reason;
   if (!standing.reason.empty()) return standing.reason;
   if (replica().fenced_off()) {
@@ -99,7 +103,6 @@ std::string Node::not_ready_reason(const Member::Status& standing) const {
   }
   if (!is_single_node() && cluster_ && cluster_->leader_id == raft::kNoNode)
     return no_leader_reason();
-  const raft::Core& core = replica().driver().node().core();
   if (core.tracker().config().learners.contains(core.id())) {
     return "this member is a learner and does not vote yet";
   }

@@ -229,9 +229,10 @@ std::string member_issue(const ClusterReport& report, const Row& row,
                         format_version.empty() ? "that the others run" : format_version,
                         " or a newer one");
   }
-  if (!cause.empty()) return subject + cause;
-  if (row.role == "non_member")
+  // A removed member may know only that its log is out of date.
+  if (row.role == "non_member" && (cause.empty() || (report.leader != 0 && row.status.has_log())))
     return subject + " is not in the cluster: stop it, or add it with './bookstore cluster add'";
+  if (!cause.empty()) return subject + cause;
   if (row.lag_entries > kLagWarningEntries)
     return absl::StrCat(subject, " is ", row.lag_entries, " entries behind");
   return "";
@@ -272,10 +273,10 @@ void add_leader(ClusterReport& report, const executor::StatusReply& leader, cons
   explain_participant(report, leader, "inventory", leader.inventory_paused());
   explain_participant(report, leader, "payment", leader.payment_paused());
   if (voters.total >= leader.expected_voters()) return;
-  report.issues.push_back(absl::StrCat(
-      "the cluster has only ", voters.total, " of ", leader.expected_voters(),
-      " expected voters: start the missing members, which are admitted automatically, or lower "
-      "--bootstrap-expect"));
+  report.issues.push_back(absl::StrCat("the cluster has only ", voters.total, " of ",
+                                       leader.expected_voters(),
+                                       " expected voters: start the missing members, add any that "
+                                       "were removed, or lower the executors' --bootstrap-expect"));
 }
 
 }  // namespace

@@ -145,6 +145,14 @@ TEST_F(ThreeMemberReport, MissingVoterAndDivergedMemberAreReported) {
                                     StartsWith("member 2 has diverged")));
 }
 
+TEST_F(ThreeMemberReport, RemovedMemberGetsNoRecoveryAdvice) {
+  member(1).mutable_members()->RemoveLast();
+  member(3).set_has_log(true);
+  member(3).set_not_ready_reason("the Raft log is older than the database");
+  EXPECT_THAT(issues(), ElementsAre(HasSubstr("add any that were removed"),
+                                    StartsWith("member 3 (a:3) is not in the cluster")));
+}
+
 TEST_F(ThreeMemberReport, SilentMemberAtUnqueriedAddressIsReported) {
   members_.pop_back();
   EXPECT_THAT(issues(), ElementsAre(StartsWith("member 3 (a:3) is not responding")));

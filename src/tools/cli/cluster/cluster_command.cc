@@ -4,20 +4,19 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <memory>
 #include <thread>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
+#include "cli/cluster/cluster_connection.h"
 #include "cli/commands.h"
 #include "cli/local/readiness_text.h"
 #include "cli/operators/record_command.h"
 #include "cli/orders/order_text.h"
 #include "executor_client/client.h"
 #include "executor_client/cluster_report.h"
-#include "platform/cluster_startup.h"
 #include "platform/state/address.h"
 #include "platform/state/endpoints.h"
 #include "platform/supervisor/status_file.h"
@@ -27,13 +26,9 @@ namespace bookstore::cli {
 namespace {
 
 namespace executor = contracts::executor;
-using executor_client::Client;
 using executor_client::ClusterReport;
 
-constexpr base::DurationMs kStatusTimeoutMs = 2'000;  // includes the connection setup
-constexpr base::DurationMs kChangeTimeoutMs = 10'000;
 constexpr base::DurationMs kTransferRetryMs = 2'000;
-constexpr base::DurationMs kCatchUpTimeoutMs = 300'000;  // a new member must receive every order
 constexpr base::DurationMs kStatusPollIntervalMs = 200;
 
 // Returns true if `issue` only repeats a reason that the report already gives.
@@ -49,47 +44,6 @@ bool repeats_report(const std::string& issue, const ClusterReport& report) {
   return repeats(report.closure.reason) || std::ranges::any_of(report.issues, repeats) ||
          (issue.starts_with("executor") && std::ranges::any_of(report.members, repeats_member));
 }
-
-// A client for the members given in the options and any further members that they report.
-class ClusterConnection {
- public:
-  explicit ClusterConnection(std::vector<std::string> members) : members_(std::move(members)) {
-    connect();
-    fetch_report();  // discovers the leader, which may not be among the given members
-  }
-
-  ClusterReport fetch_report() {
-    auto status = client_->status(scope_with_timeout(kStatusTimeoutMs));
-    const auto further = executor_client::undiscovered_addresses(status);
-    if (!further.empty()) {
-      members_.insert(members_.end(), further.begin(), further.end());
-      connect();
-      status = client_->status(scope_with_timeout(kStatusTimeoutMs));
-    }
-    return executor_client::report_cluster(status);
-  }
-  // Returns the status of the process at `address`, which need not be a cluster member.
-  absl::StatusOr<executor::StatusReply> member_status(const std::string& address) {
-    Client only({.members = {address}, .probe_timeout_ms = kStatusTimeoutMs}, clock_, random_);
-    return only.status(scope_with_timeout(kStatusTimeoutMs)).at(0).status;
-  }
-  Client& client() { return *client_; }
-  Client::CallScope scope_with_timeout(base::DurationMs duration_ms) const {
-    return {base::Deadline::after(clock_, duration_ms)};
-  }
-  const base::Clock& clock() const { return clock_; }
-
- private:
-  void connect() {
-    client_ = std::make_unique<Client>(
-        Client::Config{.members = members_, .probe_timeout_ms = kStatusTimeoutMs}, clock_, random_);
-  }
-
-  const base::SystemClock clock_;
-  base::SystemRandom random_;
-  std::vector<std::string> members_;
-  std::unique_ptr<Client> client_;
-};
 
 // --- Status ---
 // A diagnosis is a report in the form of GET /admin/v1/cluster, with the list `not_checked`.
@@ -239,31 +193,6 @@ struct ClusterArguments {
   uint32_t queue_capacity = 0, executing_capacity = 0;  // 0 leaves the setting unchanged
 };
 
-auto send_change(ClusterConnection& cluster, executor::ClusterChange kind, uint64_t id,
-                 const std::string& address = "") {
-  executor::ChangeClusterRequest request;
-  request.set_change(kind);
-  request.set_id(id);
-  request.set_address(address);
-  return cluster.client().change_cluster(request, cluster.scope_with_timeout(kChangeTimeoutMs));
-}
-
-// Requests a membership or leadership change.
-absl::Status change(ClusterConnection& cluster, executor::ClusterChange kind, uint64_t id,
-                    const std::string& address = "") {
-  const auto reply = send_change(cluster, kind, id, address);
-  if (!reply.ok()) return exit_error(kExitUnavailable, base::str(reply.status().message()));
-  if (reply->outcome() == executor::ADMIN_OUTCOME_DONE) return absl::OkStatus();
-  return exit_error(kExitFailure, reply->rejection());
-}
-
-const ClusterReport::Row* find_row(const ClusterReport& report, uint64_t id) {
-  for (const ClusterReport::Row& row : report.members) {
-    if (row.id == id) return &row;
-  }
-  return nullptr;
-}
-
 // Polls until `done` returns true, showing the catch-up progress of member `id`. Returns false on
 // timeout.
 bool wait_until(ClusterConnection& cluster, uint64_t id, base::DurationMs timeout_ms,
@@ -327,7 +256,7 @@ absl::Status add_voter(ClusterConnection& cluster, uint64_t id, const std::strin
                (row.role == "learner" || row.role == "follower" || row.role == "leader");
       });
   if (!admitted)
-    BOOKSTORE_RETURN_IF_ERROR(change(cluster, executor::CLUSTER_CHANGE_ADD, id, address));
+    BOOKSTORE_RETURN_IF_ERROR(cluster.change(executor::CLUSTER_CHANGE_ADD, id, address));
   const bool is_voter =
       wait_until(cluster, id, kCatchUpTimeoutMs, [id](const ClusterReport& report) {
         const auto* row = find_row(report, id);
@@ -348,7 +277,7 @@ Outcome cluster_transfer(Shop& shop, ClusterConnection& cluster,
   const json::Object result{{"leader", id}};
   if (cluster.fetch_report().leader == id)
     return shop.print(result, absl::StrCat("member ", id, " is already the leader"));
-  BOOKSTORE_RETURN_IF_ERROR(change(cluster, executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id));
+  BOOKSTORE_RETURN_IF_ERROR(cluster.change(executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id));
   // The leader aborts the transfer if the member has not caught up within one election timeout
   // (Raft thesis §3.10). It accepts orders again until the next attempt.
   const auto is_leader = [id](const ClusterReport& report) { return report.leader == id; };
@@ -361,7 +290,7 @@ Outcome cluster_transfer(Shop& shop, ClusterConnection& cluster,
                        " did not become the leader in time; check 'bookstore cluster status'"));
     }
     // This fails if the previous attempt has started an election.
-    send_change(cluster, executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id).IgnoreError();
+    cluster.change(executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id).IgnoreError();
   }
   return shop.print(result, absl::StrCat("leadership transferred to member ", id));
 }
@@ -373,15 +302,14 @@ Outcome cluster_add(Shop& shop, ClusterConnection& cluster, const ClusterArgumen
 }
 
 Outcome cluster_remove(Shop& shop, ClusterConnection& cluster, const ClusterArguments& arguments) {
-  BOOKSTORE_RETURN_IF_ERROR(change(cluster, executor::CLUSTER_CHANGE_REMOVE, arguments.id));
+  BOOKSTORE_RETURN_IF_ERROR(cluster.change(executor::CLUSTER_CHANGE_REMOVE, arguments.id));
   return shop.print(json::Object{{"removed", arguments.id}},
-                    absl::StrCat("member ", arguments.id,
-                                 " removed; stop its process and do not reuse its data folder"));
+                    absl::StrCat("member ", arguments.id, " removed; stop its process"));
 }
 
 Outcome cluster_replace(Shop& shop, ClusterConnection& cluster, const ClusterArguments& arguments) {
   BOOKSTORE_RETURN_IF_ERROR(add_voter(cluster, arguments.id, arguments.address));
-  BOOKSTORE_RETURN_IF_ERROR(change(cluster, executor::CLUSTER_CHANGE_REMOVE, arguments.old_id));
+  BOOKSTORE_RETURN_IF_ERROR(cluster.change(executor::CLUSTER_CHANGE_REMOVE, arguments.old_id));
   return shop.print(json::Object{{"added", arguments.id}, {"removed", arguments.old_id}},
                     absl::StrCat("member ", arguments.id, " replaced member ", arguments.old_id));
 }
@@ -403,121 +331,6 @@ Outcome cluster_settings(Shop& shop, ClusterConnection& cluster,
                    {"executing_capacity", reply->executing_capacity()}},
       absl::StrCat("queue capacity: ", reply->queue_capacity(),
                    " orders; executing capacity: ", reply->executing_capacity(), " orders"));
-}
-
-// --- Resizing (docs/adr/0133) ---
-// Each step is derived from the members' current status, so an interrupted run can be repeated.
-
-// A network policy may admit a new pod only after a delay, so a shorter silence proves nothing.
-constexpr base::DurationMs kStoppedAfterMs = 10'000;
-constexpr base::DurationMs kResizeIntervalMs = 500;
-
-struct ResizeArguments {
-  uint64_t size = 0;
-  base::DurationMs wait_ms = kCatchUpTimeoutMs;
-  bool prepare = false;
-};
-
-struct ResizeStep {
-  std::string obstacle = {};  // what to wait for; if empty, the change below is due
-  executor::ClusterChange change = {};
-  uint64_t id = 0;
-  std::string address = {};
-};
-
-bool responds(const ClusterReport::Row& row) {
-  return row.role != "unreachable";
-}
-
-// Without a leader, the membership of any member that is to remain may be the current one.
-bool has_member_above(const ClusterReport& report, uint64_t size) {
-  return std::ranges::any_of(report.members, [&](const ClusterReport::Row& row) {
-    return (report.leader == 0 ? row.id <= size : row.role == "leader") &&
-           std::ranges::any_of(row.status.members(),
-                               [size](const auto& member) { return member.id() > size; });
-  });
-}
-
-ResizeStep plan_shrinking(const ClusterReport& report, uint64_t size) {
-  std::vector<platform::ObservedMember> members(size);
-  for (const ClusterReport::Row& row : report.members) {
-    if (!responds(row)) continue;
-    (row.id - 1 < size ? members[row.id - 1] : members.emplace_back()).status = row.status;
-  }
-  const auto cluster = platform::assess_cluster(members, static_cast<int>(size));
-  if (cluster.remove == 0)
-    return {"no member can be removed: " + absl::StrJoin(cluster.problems, "; ")};
-  // A leader that removed itself would leave the cluster without one for an election timeout.
-  if (report.leader > size)
-    return {.change = executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, .id = 1};
-  return {.change = executor::CLUSTER_CHANGE_REMOVE, .id = cluster.remove};
-}
-
-// Returns nullopt if members 1 to `size` are voters. The leader admits those without a log itself.
-std::optional<ResizeStep> plan_growing(const ClusterReport& report, uint64_t size) {
-  const auto leader = std::ranges::find(report.members, "leader", &ClusterReport::Row::role);
-  if (leader == report.members.end()) return ResizeStep{"the cluster has no leader"};
-  const auto& members = leader->status.members();
-  std::optional<ResizeStep> step;
-  for (uint64_t id = 1; id <= size; ++id) {
-    const auto member = std::ranges::find(members, id, &executor::Member::id);
-    if (member != members.end() && member->role() == executor::MEMBER_ROLE_VOTER) continue;
-    const ClusterReport::Row* const row = find_row(report, id);
-    // Nothing is added meanwhile, or a run that still waits would undo the removals of a later one.
-    if (row == nullptr || !responds(*row))
-      return ResizeStep{absl::StrCat("member ", id, " does not respond")};
-    if (member == members.end() && row->role == "non_member")
-      step = ResizeStep{.change = executor::CLUSTER_CHANGE_ADD, .id = id, .address = row->address};
-    if (!step) step = ResizeStep{absl::StrCat("member ", id, " is not a voter: ", row->problem)};
-  }
-  return step;
-}
-
-// Returns nullopt if nothing remains to be done.
-std::optional<ResizeStep> plan_resize(const ClusterReport& report, const ResizeArguments& arguments,
-                                      base::DurationMs silence_ms) {
-  if (has_member_above(report, arguments.size)) return plan_shrinking(report, arguments.size);
-  if (std::ranges::none_of(report.members, responds) && silence_ms < kStoppedAfterMs)
-    return ResizeStep{"no member responds"};
-  std::optional<ResizeStep> step = plan_growing(report, arguments.size);
-  if (arguments.prepare && step && !step->obstacle.empty()) step.reset();
-  return step;
-}
-
-// Returns a line of progress.
-std::string take_step(const Shop& shop, ClusterConnection& cluster, const ResizeStep& step) {
-  if (!step.obstacle.empty()) return step.obstacle;
-  const absl::Status changed = change(cluster, step.change, step.id, step.address);
-  if (!changed.ok()) return base::str(changed.message());
-  const std::string action = step.change == executor::CLUSTER_CHANGE_ADD      ? "add"
-                             : step.change == executor::CLUSTER_CHANGE_REMOVE ? "remove"
-                                                                              : "transfer";
-  record_command(shop.database, "cluster." + action, absl::StrCat("member ", step.id), true);
-  return absl::StrCat(action, ": member ", step.id);
-}
-
-Outcome cluster_resize(Shop& shop, const ResizeArguments& arguments) {
-  BOOKSTORE_RETURN_IF_ERROR(shop.locate_services(shop.members.empty()));
-  ClusterConnection cluster(shop.members);
-  const base::Clock& clock = cluster.clock();
-  const base::Deadline deadline = base::Deadline::after(clock, arguments.wait_ms);
-  base::SteadyMs response_ms = clock.steady_ms();
-  for (std::string previous;;) {
-    const ClusterReport report = cluster.fetch_report();
-    if (std::ranges::any_of(report.members, responds)) response_ms = clock.steady_ms();
-    const auto step = plan_resize(report, arguments, clock.steady_ms() - response_ms);
-    if (!step) break;
-    const std::string progress = take_step(shop, cluster, *step);
-    if (deadline.passed(clock))
-      return exit_error(kExitUnavailable, "the cluster was not resized in time: " + progress);
-    if (progress != previous) terminal::Console(stderr).line(progress);
-    previous = progress;
-    std::this_thread::sleep_for(std::chrono::milliseconds(kResizeIntervalMs));
-  }
-  return shop.print(json::Object{{"size", arguments.size}},
-                    absl::StrCat(arguments.prepare ? "prepared for a cluster of size "
-                                                   : "the cluster has the size ",
-                                 arguments.size));
 }
 
 // --- Command line ---
@@ -593,23 +406,6 @@ void add_membership_commands(CommandLine& line, CLI::App* cluster, ClusterArgume
       add_change(line, cluster, arguments, "transfer",
                  "Transfer leadership, e.g. before stopping the leader", cluster_transfer);
   add_member(*transfer, arguments.id, "member", "id of the new leader");
-}
-
-void add_resize(CommandLine& line, CLI::App* cluster) {
-  auto& arguments = line.make<ResizeArguments>();
-  CLI::App* const resize =
-      line.add(cluster, "resize", "Make members 1 to SIZE the voters, and remove all others",
-               kUsesCluster | kDatabase,
-               [&arguments](Shop& shop) { return cluster_resize(shop, arguments); });
-  resize->add_option("size", arguments.size, "number of members")
-      ->required()
-      ->check(CLI::IsMember({1, 3, 5}));
-  add_duration(*resize, "--wait", arguments.wait_ms, "wait up to this long (default: 5m)");
-  resize->add_flag("--prepare", arguments.prepare,
-                   "do not wait for new members, or for a cluster that is stopped");
-  resize->footer(
-      "Starts and stops no process. Members are removed only while all that remain are healthy.\n"
-      "List the members to add in --members.");
 }
 
 }  // namespace

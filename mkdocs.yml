@@ -10,7 +10,7 @@ validation:
   unrecognized_links: warn
   anchors: warn
 hooks: [tools/docs/hooks.py]
-extra_javascript: [assets/mermaid.js]
+extra_javascript: [assets/mermaid.js, site.js]
 extra_css: [site.css]
 
 theme:
@@ -27,10 +27,9 @@ markdown_extensions:
           class: mermaid
           format: !!python/name:pymdownx.superfences.fence_code_format
 
-# These folders have their own index.
+# The ADRs have their own index.
 not_in_nav: |
   /adr/0*.md
-  /runbook/*.md
 
 nav:
   - Get started:
@@ -57,7 +56,24 @@ nav:
       - backups.md
       - operations.md
       - deploy/observability.md
-      - runbook/README.md
+      - Runbook:
+          - runbook/README.md
+          - runbook/certificate-expiry.md
+          - runbook/database-older-than-log.md
+          - runbook/diverged-member.md
+          - runbook/file-descriptors.md
+          - runbook/hanging-process.md
+          - runbook/leaked-key.md
+          - runbook/log-older-than-database.md
+          - runbook/lost-platform-key.md
+          - runbook/lost-quorum.md
+          - runbook/member-lost-entries.md
+          - runbook/member-refused.md
+          - runbook/other-schema-files.md
+          - runbook/restore-from-backup.md
+          - runbook/slow-disk.md
+          - runbook/two-leaders.md
+          - runbook/wrong-fencing-token.md
   - Reference:
       - api.md
       - integrations.md

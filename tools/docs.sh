@@ -5,6 +5,8 @@
 set -euo pipefail
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 
+[[ ${1:---help} != --help ]] || exec sed -n '2,4s/^# //p' tools/docs.sh
+
 folder=.cache/docs
 pins=$(cat tools/docs.requirements.txt tools/docs/package-lock.json | sha256sum)
 if [[ ! -f $folder/pins || $(<"$folder/pins") != "$pins" ]]; then

@@ -10,7 +10,7 @@ VERSION=$(sed -n 's/^project(bookstore VERSION \([^ ]*\).*/\1/p' "$ROOT/CMakeLis
 readonly VERSION CHART=$ROOT/deploy/helm/bookstore
 
 usage() {
-  cat >&2 <<'TEXT'
+  cat <<'TEXT'
 Usage: tools/release.sh STEP
   version                          Print the version, which CMakeLists.txt defines.
   check [TAG]                      Check that the chart, the changelog and TAG have that version.
@@ -20,8 +20,9 @@ Usage: tools/release.sh STEP
   publish DIR                      Write SHA256SUMS and create the GitHub release.
 DIR collects the files of the release. REGISTRY is HOST/OWNER.
 TEXT
-  exit 64
 }
+
+usage_error() { usage >&2 && exit 64; }
 
 changelog_entry() { awk -v version="$VERSION" '/^## / { inside = $2 == version; next } inside' "$ROOT/CHANGELOG.md"; }
 
@@ -29,7 +30,7 @@ step_version() { echo "$VERSION"; }
 
 step_check() {
   local field
-  [[ ${1-v$VERSION} == "v$VERSION" ]] || die "the tag is '$1', but CMakeLists.txt has the version $VERSION"
+  [[ ${1-v$VERSION} == "v$VERSION" ]] || die "the tag is '$1', but the version in CMakeLists.txt needs 'v$VERSION'"
   # Helm cannot read the version from another file, and the chart must be installable from a clone.
   for field in version appVersion; do
     grep -qxF "$field: $VERSION" "$CHART/Chart.yaml" || die "Chart.yaml needs '$field: $VERSION'"
@@ -79,10 +80,11 @@ step_publish() {
 }
 
 case ${1-} in
+  --help | -h) usage && exit ;;
   version | check) ;;
-  packages | publish) (($# >= 2)) || usage ;;
-  images | chart) (($# >= 3)) || usage ;;
-  *) usage ;;
+  packages | publish) (($# >= 2)) || usage_error ;;
+  images | chart) (($# >= 3)) || usage_error ;;
+  *) usage_error ;;
 esac
 WORK=$(mktemp -d)
 trap 'rm -rf -- "$WORK"' EXIT

@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import pathlib
+import signal
 import subprocess
 import sys
 import time
@@ -13,6 +14,7 @@ import uuid
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 TIMEOUT_SECONDS = 60
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
 
 class Shop:
@@ -20,7 +22,8 @@ class Shop:
         self.state = state
         self.address = json.loads((state / "endpoints.json").read_text())["http"].removeprefix("http://")
         self.authorization = {"Authorization": "Bearer " + (state / "admin.token").read_text().strip()}
-        self.admin("faults")  # Fails without fault injection, which keeps the experiments away from a real shop.
+        if self.request("/admin/v1/faults", headers=self.authorization)[0] != 200:  # This protects a real shop.
+            raise PermissionError("fault injection is off")
 
     def request(self, path, body=None, headers=()):
         with contextlib.closing(http.client.HTTPConnection(self.address, timeout=TIMEOUT_SECONDS)) as connection:
@@ -36,7 +39,8 @@ class Shop:
         return result
 
     def command(self, *arguments):
-        return subprocess.check_output([ROOT / "build/release/bin/bookstore", *arguments, "--state", self.state], text=True)
+        return subprocess.check_output([ROOT / "build/release/bin/bookstore", *arguments, "--state", self.state],
+                                       text=True, start_new_session=True)  # Ctrl-C must not interrupt an undo.
 
     def checkout(self, expected=202, postal_code="50090", **fields):
         """Places the example order as a new shopper."""
@@ -59,9 +63,9 @@ class Shop:
 
     @contextlib.contextmanager
     def frozen(self, process):
-        self.admin("faults", {"action": "freeze", "process": process})
-        print(f"-- {process} is frozen")
         try:
+            self.admin("faults", {"action": "freeze", "process": process})
+            print(f"-- {process} is frozen")
             yield
         finally:
             self.admin("faults", {"action": "heal", "process": process})
@@ -72,7 +76,7 @@ def wait_for(subject, read, done):
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not done(value := read()):
         if time.monotonic() > deadline:
-            sys.exit(f"error: timed out waiting for {subject}")
+            sys.exit(f"error: timed out waiting for {subject}; './bookstore cluster why --state FOLDER' lists problems")
         time.sleep(0.05)
     return value
 
@@ -157,12 +161,21 @@ def queue(shop):
             print(at, "completed", name)
 
 
+def stop(*_):
+    """Ignores further signals, so that the experiment can undo its changes."""
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+    sys.exit("interrupted")
+
+
 def main():
     experiments = {run.__name__: run for run in (validation, clocks, breaker, election, queue)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("experiment", choices=experiments)
     parser.add_argument("--state", type=pathlib.Path, default=ROOT / "var-tour", help="state folder (default: var-tour)")
     options = parser.parse_args()
+    for number in STOP_SIGNALS:
+        signal.signal(number, stop)
     try:
         experiments[options.experiment](Shop(options.state))
     except (OSError, subprocess.CalledProcessError) as error:

@@ -10,7 +10,7 @@ fail() {
 
 copy=$(mktemp -d)
 trap 'rm -rf -- "$copy"' EXIT
-cp -r bookstore tools "$copy"
+cp -r bookstore tools CMakeLists.txt "$copy"
 bookstore() { "$copy/bookstore" --no-install "$@"; }
 
 help=$(bookstore --help)
@@ -38,6 +38,7 @@ for command in $listed; do
   [[ $(bookstore "$command" --help) == *": $summary"$'\n'*'./bookstore up'* ]] ||
     fail "'$command --help' does not print the summary and how to get the full help"
 done
+[[ $(bookstore --version) == [0-9]*.*.* ]] || fail "--version prints no version"
 status=0
 bookstore no-such-command --help 2>/dev/null || status=$?
 ((status == 64)) || fail "an unknown command exits with $status"

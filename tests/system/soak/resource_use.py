@@ -7,7 +7,7 @@ import statistics
 Sample = collections.namedtuple("Sample", "seconds process pid memory_kib threads descriptors")
 Trend = collections.namedtuple("Trend", "early late allowed flat")
 
-GROWTH_MAX = {"memory_kib": 2048, "threads": 2, "descriptors": 4}
+GROWTH_MAX = {"memory_kib": 1024, "threads": 2, "descriptors": 4}
 SAMPLES_MIN = 15
 
 

@@ -14,8 +14,8 @@ def test_noise_and_peaks_are_flat():
     assert is_flat("memory_kib", lambda t: 20_000 + t * 7919 % 1000 + (50_000 if t > 1700 else 0))
 
 
-def test_leak_of_two_kib_per_second_is_not_flat():
-    assert not is_flat("memory_kib", lambda t: 200_000 + t * 7919 % 1000 + 2 * t)
+def test_leak_of_one_kib_per_second_is_not_flat():
+    assert not is_flat("memory_kib", lambda t: 200_000 + t * 7919 % 1000 + t)
 
 
 @pytest.mark.parametrize("resource", ["threads", "descriptors"])

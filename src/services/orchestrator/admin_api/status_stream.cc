@@ -139,7 +139,7 @@ constexpr api::Route kStreamPlatformStatus{
     .summary = "Stream the platform status",
     .description =
         "Streams the platform status as Server-Sent Events. The stream starts with the events of "
-        "the last five minutes, which are recorded only while a client is connected.\n\n"
+        "the last five minutes, which are recorded less often while no client is connected.\n\n"
         "A `cluster` event is sent every second, and whenever a member or service becomes "
         "available or unavailable. It has the body of `GET /admin/v1/cluster`, plus:\n\n"
         "- `at`: the time of the event.\n- `warnings`: problems other than an unavailable "
@@ -271,12 +271,12 @@ std::string StatusStream::sample(bool with_orders) {
 
 void StatusStream::add_to_history(std::string events) {
   history_.push_back({sources_.clock.steady_ms(), std::move(events)});
-  if (history_.size() > kHistoryEntriesMax) history_.pop_front();
+  const base::SteadyMs oldest_ms = history_.back().at_ms - kHistoryMs;
+  while (history_.size() > kHistoryEntriesMax || history_.front().at_ms < oldest_ms)
+    history_.pop_front();
 }
 
-std::string StatusStream::history() {
-  const base::SteadyMs oldest_ms = sources_.clock.steady_ms() - kHistoryMs;
-  while (!history_.empty() && history_.front().at_ms < oldest_ms) history_.pop_front();
+std::string StatusStream::history() const {
   std::string events;
   for (const HistoryEntry& entry : history_) events += entry.events;
   return events;

@@ -67,7 +67,7 @@ class StatusStream {
   base::DurationMs poll();
   std::string sample(bool with_orders);
   void add_to_history(std::string events);
-  std::string history();
+  std::string history() const;
   void remove_viewer(const http::Exchange* exchange);
 
   const Sources sources_;

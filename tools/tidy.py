@@ -42,7 +42,8 @@ def select(units, files):
 
 def check(sources, command):
     """Returns the findings with their positions in `sources`, or None if there are none."""
-    options = filter(PREPROCESSOR_OPTION.match, shlex.split(command.replace("-isystem ", "-isystem")))
+    options = [*filter(PREPROCESSOR_OPTION.match, shlex.split(command.replace("-isystem ", "-isystem"))),
+               f"-iquote{sources[0].parent}"]
     text, offsets = "", []
     for source in sources:
         offsets.append(text.count("\n"))

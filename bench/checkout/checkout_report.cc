@@ -127,6 +127,7 @@ void print_processes(const BenchReport& report, terminal::Console& console) {
 
 void print_connections(const BenchReport& report, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
+  rows.reserve(report.after.database.connections.size());
   for (const auto& [role, count] : report.after.database.connections)
     rows.push_back({{role}, {std::to_string(count)}});
   console.table({"database role", "open connections"}, rows);
@@ -275,6 +276,7 @@ void print_report(const BenchReport& report, terminal::Console& console) {
                  quantile_row("until outcome", report.completion),
                  quantile_row("disk fdatasync", report.syncs)});
   std::vector<std::vector<terminal::Cell>> counts;
+  counts.reserve(report.responses.size());
   for (const auto& [response, count] : report.responses)
     counts.push_back({{"response " + response}, {std::to_string(count)}});
   for (const auto& [outcome, count] : report.outcomes)

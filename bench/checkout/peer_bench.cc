@@ -47,6 +47,7 @@ class Pgbench {
                                     "--protocol=prepared", absl::StrCat("--time=", duration_s)}));
     const size_t at = output.find("\ntps = ");
     double rate = 0;
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the count is checked.
     if (at == std::string::npos || std::sscanf(output.c_str() + at, "\ntps = %lf", &rate) != 1 ||
         rate <= 0)
       return absl::UnavailableError("pgbench reported no transactions: " + output);
@@ -108,6 +109,7 @@ double rounded(double value) {
 
 double median_ratio(const std::vector<Pair>& pairs) {
   std::vector<double> ratios;
+  ratios.reserve(pairs.size());
   for (const Pair& pair : pairs) ratios.push_back(pair.ratio());
   std::ranges::sort(ratios);
   return (ratios[(ratios.size() - 1) / 2] + ratios[ratios.size() / 2]) / 2;

@@ -142,7 +142,8 @@ class Load {
   }
 
   template <class M, class Then>
-  void call(const M& method, const typename M::Request& request, const OrderPtr& order, Then then) {
+  void call(const M& method, const typename M::Request& request, const OrderPtr& order,
+            const Then& then) {
     client_.call(method, request,
                  {.deadline = base::Deadline::after(clock_, kCallTimeoutMs), .order = order->scope},
                  [this, then](const absl::StatusOr<typename M::Reply>& reply) {

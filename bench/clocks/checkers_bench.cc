@@ -140,6 +140,7 @@ std::string sizes(const Row& row) {
 
 void print_report(const std::vector<Row>& rows, int64_t orders, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> cells;
+  cells.reserve(rows.size());
   for (const Row& row : rows) {
     cells.push_back(
         {{row.service},

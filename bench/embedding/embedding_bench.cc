@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstdio>
 #include <functional>
 #include <memory>
@@ -66,7 +67,8 @@ struct Result {
 
 double quantile(std::vector<double> values, double fraction) {
   std::sort(values.begin(), values.end());
-  return values[static_cast<size_t>(fraction * static_cast<double>(values.size() - 1) + 0.5)];
+  return values[static_cast<size_t>(
+      std::lround(fraction * static_cast<double>(values.size() - 1)))];
 }
 
 // Pins this thread, and the threads and processes that it starts later, to the first `count`

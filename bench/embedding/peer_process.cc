@@ -28,6 +28,7 @@ absl::StatusOr<PeerProcess> PeerProcess::start(Config config) {
   posix_spawn_file_actions_adddup2(&actions, child_end.get(), STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&actions, child_end.get(), STDOUT_FILENO);
   std::vector<char*> argv;
+  argv.reserve(config.command.size());
   for (std::string& argument : config.command) argv.push_back(argument.data());
   argv.push_back(nullptr);
   pid_t pid = -1;

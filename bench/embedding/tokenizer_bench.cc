@@ -45,7 +45,7 @@ std::vector<Sample> samples() {
 
 void run(benchmark::State& state, const WordPieceTokenizer& tokenizer, const std::string& text) {
   size_t ids = 0;
-  for (auto _ : state) {
+  for ([[maybe_unused]] auto _ : state) {
     const auto encoded = tokenizer.encode(text, kIdsMax, SpecialTokens::kAsText);
     ids = encoded.size();
     benchmark::DoNotOptimize(encoded.data());
@@ -54,6 +54,7 @@ void run(benchmark::State& state, const WordPieceTokenizer& tokenizer, const std
   state.counters["bytes"] = static_cast<double>(text.size());
 }
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): the library owns its benchmarks.
 int main(int argc, char** argv) {
   benchmark::Initialize(&argc, argv);
   const std::filesystem::path folder =
@@ -72,6 +73,7 @@ int main(int argc, char** argv) {
   benchmark::RunSpecifiedBenchmarks();
   return 0;
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 }  // namespace
 }  // namespace bookstore::embedding

@@ -9,6 +9,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "absl/strings/match.h"
 #include "base/status.h"
 #include "cli/demo/shop_client.h"
 #include "json/json.h"
@@ -29,7 +30,8 @@ std::string_view header(std::string_view head, std::string_view name) {
   for (size_t at = head.find("\r\n"); at != head.npos; at = head.find("\r\n", at + 2)) {
     const std::string_view line = head.substr(at + 2);
     if (line.size() <= name.size() || line[name.size()] != ':') continue;
-    if (strncasecmp(line.data(), name.data(), name.size()) != 0) continue;
+    if (!absl::StartsWithIgnoreCase({line.data(), line.size()}, {name.data(), name.size()}))
+      continue;
     std::string_view value = line.substr(name.size() + 1, line.find("\r\n") - name.size() - 1);
     while (value.starts_with(' ')) value.remove_prefix(1);
     return value;

@@ -165,7 +165,7 @@ class LoadGenerator::Impl {
       const size_t index = waiting_.front();
       waiting_.pop_front();
       InFlightOrder& order = in_flight_.at(index);
-      order.slot = *slot;
+      order.slot = slot;
       order.last_attempt_us = steady_us();
       order.result.status = 0;
       ++order.result.attempts;

@@ -87,7 +87,7 @@ absl::StatusOr<RaftReport> measure(const Options& options) {
     for (const CoreWorkload& workload : core_workloads()) {
       progress(workload.description);
       BOOKSTORE_ASSIGN_OR_RETURN(CoreRow row, measure_row(workload, options));
-      report.core.push_back(std::move(row));
+      report.core.push_back(row);
     }
   }
   if (options.log) {

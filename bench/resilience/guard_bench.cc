@@ -18,7 +18,7 @@ void guarded_call(benchmark::State& state) {
   Guard& guard = shared_guard();
   base::SeededRandom random(1);
   base::SteadyMs now_ms = kNowMs;
-  for (auto _ : state) {
+  for ([[maybe_unused]] auto _ : state) {
     const auto admission = guard.admit(2'000, false, now_ms);
     guard.breaker().report(*admission.permit, resilience::CircuitBreaker::Outcome::kSuccess,
                            ++now_ms, random);
@@ -31,7 +31,7 @@ void rejected_call(benchmark::State& state) {
   policies.set_override({"fraud", TrafficClass::kCheckout},
                         resilience::CircuitBreaker::Mode::kForcedOpen);
   Guard guard({"fraud", TrafficClass::kCheckout}, policies);
-  for (auto _ : state) benchmark::DoNotOptimize(guard.admit(2'000, false, kNowMs));
+  for ([[maybe_unused]] auto _ : state) benchmark::DoNotOptimize(guard.admit(2'000, false, kNowMs));
 }
 BENCHMARK(rejected_call);
 

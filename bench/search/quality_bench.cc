@@ -153,6 +153,7 @@ class FileReport {
 
   learning::Interval mean(decltype(ndcg)& metric, const QueryGroup& group, size_t method) const {
     std::vector<double> values;
+    values.reserve(group.members.size());
     for (const size_t query : group.members)
       values.push_back(metric(file_.queries[query], outcomes_[query][method].books, kDepth));
     return learning::bootstrap_mean(values, kResamples, seed_);

@@ -122,6 +122,7 @@ absl::StatusOr<LatencyHistogram> run_load(const BenchSearchOptions& options,
   std::vector<absl::Status> failures(latencies_us.size());
   std::vector<std::thread> clients;
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(options.seconds);
+  clients.reserve(latencies_us.size());
   for (size_t client = 0; client < latencies_us.size(); ++client) {
     clients.emplace_back([&, client] {
       for (size_t i = client * 31; std::chrono::steady_clock::now() < end; ++i) {
@@ -217,6 +218,7 @@ absl::Status measure_crossover(Searcher& searcher, const std::string& database,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto samples,
                              sample_queries(searcher.pool(), model, kRecallQueries, options.seed));
   std::vector<std::vector<float>> queries;
+  queries.reserve(samples.size());
   for (const SampledQuery& sampled : samples) queries.push_back(sampled.vector);
   return bench_crossover(searcher.pool(), database, model.revision(), queries, options.as_json);
 }

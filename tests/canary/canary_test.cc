@@ -29,6 +29,7 @@ constexpr char kQuotedCode[] = "\"7391\"";
 
 std::string output_of(const std::string& command) {
   std::string output;
+  // NOLINTNEXTLINE(bugprone-command-processor): the test builds the command itself.
   FILE* pipe = popen(command.c_str(), "r");
   BOOKSTORE_CHECK(pipe != nullptr, "popen() failed");
   char chunk[1 << 16];
@@ -72,8 +73,8 @@ class Canary : public RunningPlatform {
     return replaced(cli::checkout_body(buyer, {book.id, quantity}), R"("cvc":"123")",
                     absl::StrCat(R"("cvc":")", kCode, "\""));
   }
-  http::Response send(const std::string& method, const std::string& target, http::Headers headers,
-                      const std::string& text) {
+  http::Response send(const std::string& method, const std::string& target,
+                      const http::Headers& headers, const std::string& text) {
     http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
     if (!text.empty() && !headers.has("Content-Type"))
       headers.add("Content-Type", "application/json");

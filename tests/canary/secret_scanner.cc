@@ -139,6 +139,7 @@ std::vector<std::string> SecretScanner::find_in_memory(pid_t process) const {
   for (std::string line; std::getline(maps, line);) {
     unsigned long from = 0, to = 0;
     char mode[5] = {};
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the count is checked.
     if (std::sscanf(line.c_str(), "%lx-%lx %4s", &from, &to, mode) != 3 || mode[1] != 'w') continue;
     std::string bytes(to - from, '\0');
     memory.clear();

@@ -137,6 +137,7 @@ std::vector<ChaosStats::Row> ChaosStats::rows() const {
 std::vector<std::string> ChaosStats::accepted_ids() const {
   const std::lock_guard lock(mutex_);
   std::vector<std::string> ids;
+  ids.reserve(order_start_us_.size());
   for (const auto& [id, start_us] : order_start_us_) ids.push_back(id);
   return ids;
 }

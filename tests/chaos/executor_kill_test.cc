@@ -117,6 +117,7 @@ TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
 
   Responses responses;
   std::vector<std::thread> shoppers;
+  shoppers.reserve(kShoppers);
   for (int i = 0; i < kShoppers; ++i)
     shoppers.emplace_back([&] { place_orders(*endpoints, responses); });
   const base::DurationMs load_ms = kOrdersPerShopper * kOrderIntervalMs;

@@ -22,6 +22,7 @@
 #include <thread>
 #include <vector>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
@@ -419,11 +420,11 @@ int run(int argc, char** argv) {
     const std::string name = argv[i];
     const char* const value = argv[i + 1];
     if (name == "--orders") {
-      options.orders = std::atoi(value);
+      if (!absl::SimpleAtoi(value, &options.orders)) return usage();
     } else if (name == "--seed") {
       options.seed = std::strtoull(value, nullptr, 10);
     } else if (name == "--tombstone-seconds") {
-      options.tombstone_seconds = std::atoi(value);
+      if (!absl::SimpleAtoi(value, &options.tombstone_seconds)) return usage();
     } else if (name == "--orchestrate") {
       options.orchestrate = value;
     } else if (name == "--database") {

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <thread>
 
+#include "absl/strings/str_cat.h"
 #include "json/json.h"
 
 namespace bookstore::crash_points {
@@ -45,9 +46,9 @@ absl::StatusOr<http::Response> CheckoutClient::buy(
 }
 
 std::string CheckoutClient::post(const std::string& order_id, const std::string& action,
-                                 std::string body) {
+                                 const std::string& body) {
   const auto response =
-      shop_.request("POST", "/v1/orders/" + order_id + "/" + action, std::move(body), order_id);
+      shop_.request("POST", "/v1/orders/" + order_id + "/" + action, body, order_id);
   if (!response.ok() || response->status != 200) return "";
   const auto parsed = json::parse(response->body);
   return parsed.ok() ? cli::text_at(*parsed, "/status") : "";
@@ -67,7 +68,7 @@ absl::StatusOr<std::string> CheckoutClient::wait_for_end(
     for (const char* end : {"completed", "failed", "rejected", "canceled"}) {
       if (last != end) continue;
       const std::string reason = cli::text_at(*order, "/reason");
-      return last + (reason.empty() ? "" : " " + reason);
+      return absl::StrCat(last, reason.empty() ? "" : " ", reason);
     }
     on_retry(last);
     pause();

@@ -27,14 +27,15 @@ class CheckoutClient {
   absl::StatusOr<http::Response> buy(base::Deadline deadline,
                                      const std::function<void(const std::string&)>& on_retry);
   // Replaces the request body for later attempts. The key stays the same.
-  void correct(std::string body) { body_ = std::move(body); }
+  void correct(const std::string& body) { body_ = std::move(body); }
   // Polls the order until it ends and returns its state and reason, e.g. "failed card_declined".
   // Calls `on_retry` with the state after every earlier poll. Returns DeadlineExceeded on timeout.
   absl::StatusOr<std::string> wait_for_end(const std::string& order_id, base::Deadline deadline,
                                            const std::function<void(const std::string&)>& on_retry);
   // Posts `body` to /v1/orders/ID/`action` with the customer's token. Returns the `status` of a 200
   // response, and otherwise "".
-  std::string post(const std::string& order_id, const std::string& action, std::string body = "");
+  std::string post(const std::string& order_id, const std::string& action,
+                   const std::string& body = "");
 
  private:
   const base::Clock& clock_;

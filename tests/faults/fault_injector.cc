@@ -24,11 +24,11 @@ const std::string& caller_of(const FaultProxy::ChunkInfo& chunk) {
 // Returns the ErrorResponse message (SQLSTATE 57P03) that PostgreSQL sends during crash recovery.
 std::string recovery_mode_error() {
   using namespace std::string_view_literals;
-  constexpr auto fields = "SFATAL\0VFATAL\0C57P03\0Mthe database system is in recovery mode\0"sv;
-  const auto size = static_cast<uint32_t>(fields.size() + 1 + 4);
+  constexpr auto kFields = "SFATAL\0VFATAL\0C57P03\0Mthe database system is in recovery mode\0"sv;
+  const auto size = static_cast<uint32_t>(kFields.size() + 1 + 4);
   std::string message = "E";
   for (const int shift : {24, 16, 8, 0}) message += static_cast<char>(size >> shift);
-  message += fields;
+  message += kFields;
   return message + '\0';
 }
 

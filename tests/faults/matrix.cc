@@ -90,6 +90,7 @@ std::vector<Cell> slice(const std::vector<Cell>& cells, std::string_view seed) {
   std::map<std::string, std::vector<Cell>> by_component;
   for (const Cell& cell : cells) by_component[cell.component].push_back(cell);
   std::vector<Cell> chosen;
+  chosen.reserve(by_component.size());
   for (const auto& [component, candidate] : by_component)
     chosen.push_back(candidate[base::hash64(component, base::hash64(seed)) % candidate.size()]);
   return chosen;

@@ -37,6 +37,7 @@ std::string milliseconds(int64_t ns) {
 std::string table(const Counterexample& counterexample, bool coloured) {
   std::vector<std::vector<terminal::Cell>> rows;
   const int64_t begin_ns = counterexample.operations.front().call_ns;
+  rows.reserve(counterexample.operations.size());
   for (const Operation& operation : counterexample.operations) {
     rows.push_back({{std::to_string(operation.line)},
                     {std::to_string(operation.client)},

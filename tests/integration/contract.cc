@@ -106,7 +106,7 @@ Violations Contract::validate(std::string_view method, std::string_view target,
   const json::Object& response_spec = resolve(*spec).as_object();
   check_headers(response_spec, response, violations);
   check_body(response_spec, response, violations);
-  for (std::string& violation : violations) violation = where + violation;
+  for (std::string& violation : violations) violation.insert(0, where);
   return violations;
 }
 

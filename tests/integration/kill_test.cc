@@ -102,6 +102,7 @@ TEST_P(ServiceKill, ErrorsAreRetryableAndCheckoutsResume) {
   ASSERT_TRUE(order_completes());
   ResponseLog responses;
   std::vector<std::thread> shoppers;
+  shoppers.reserve(kShoppers);
   for (int i = 0; i < kShoppers; ++i) shoppers.emplace_back([&] { place_orders(responses); });
   const bool busy = responses.wait_for(kResponsesBeforeKill);
   const absl::Status killed = platform().kill_service(victim.service);
@@ -153,6 +154,7 @@ TEST_F(OrchestratorKill, RetryWithSameKeyChargesOnce) {
   std::condition_variable changed;
   std::vector<std::string> ids;
   std::vector<std::thread> shoppers;
+  shoppers.reserve(kShoppers);
   for (int i = 0; i < kShoppers; ++i) {
     shoppers.emplace_back([&] {
       cli::ShopClient shop(platform().endpoints(), platform().clock());

@@ -291,6 +291,7 @@ TEST_F(Orders, ConcurrentOrdersSellExactlyTheAvailableStock) {
   ASSERT_GT(copies, 0);
   std::vector<std::string> ids(kShoppers);  // Empty if rejected as out of stock.
   std::vector<std::thread> threads;
+  threads.reserve(kShoppers);
   for (int i = 0; i < kShoppers; ++i) {
     threads.emplace_back([&, i, body = body_of(shopper(), kFew, 1), key = new_key()] {
       cli::ShopClient own(platform().endpoints(), platform().clock());

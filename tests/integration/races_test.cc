@@ -73,6 +73,7 @@ class Races : public RunningPlatform {
     std::latch gate(1);
     std::vector<std::thread> threads;
     const int orchestrators = platform().endpoints().orchestrators;
+    threads.reserve(buyers.size());
     for (size_t i = 0; i < buyers.size(); ++i) {
       threads.emplace_back([&, i] {
         chaos::RetryingClient client(platform().endpoints(), platform().clock(),
@@ -92,6 +93,7 @@ class Races : public RunningPlatform {
   }
   static std::vector<Buyer> distinct_buyers(int count, const TestBook& book) {
     std::vector<Buyer> buyers;
+    buyers.reserve(count);
     for (int i = 0; i < count; ++i)
       buyers.push_back({cli::checkout_body(shopper(), {book.id, 1}), new_key()});
     return buyers;

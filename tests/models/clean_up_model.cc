@@ -157,6 +157,7 @@ void CleanupModel::session_transitions(const State& state, std::vector<Next>& tr
     next.sessions[1].phase = Session::kAlive;
     transitions.push_back({std::move(next), false, "attempt 2 takes the order over"});
   }
+  // NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): the attempt is 1 or 2.
   if (state.sessions[state.attempt - 1].phase == Session::kEnded) {
     State next = state;
     next.outcome_attempt = state.attempt;
@@ -350,7 +351,7 @@ void CleanupModel::coordinator_transitions(const State& state,
       const auto target = static_cast<size_t>(s);
       if (sealing ? !order.needs_seal(target) : !order.needs_clear(target)) continue;
       VectorClock seal_clock = decoded(state.outcome_clock);
-      const bool set = seal_clock.set("c" + std::to_string(c), static_cast<uint64_t>(s + 1));
+      const bool set = seal_clock.set("c" + std::to_string(c), static_cast<uint64_t>(s) + 1);
       BOOKSTORE_CHECK(set);
       const Message message{sealing ? Message::kSeal : Message::kClear, static_cast<uint8_t>(s),
                             state.outcome_attempt, 0,
@@ -429,6 +430,7 @@ void CleanupModel::environment_transitions(const State& state,
     State next = state;
     ++next.restarts;
     next.now_ms = static_cast<int16_t>(next.now_ms + 1);
+    // NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): no scope has more services.
     Service& service = next.services[s];
     const uint8_t closed = service.closed_attempt;
     service = Service();

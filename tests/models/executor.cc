@@ -229,27 +229,27 @@ void Executor::election_transitions(const State& state, TransitionSink& transiti
     if (status == LeaderStatus::kDeposed) {
       State next = state;
       stop_leader(next, leader);
-      transitions.add(std::move(next), {"leader", leader, "steps down"});
+      transitions.add(next, {"leader", leader, "steps down"});
     }
   }
   if (leading < 0 && next_term >= 0) {
     State next = state;
     become_leader(next, next_term,
                   0);  // A leader proposes no time until the database confirms its clock.
-    transitions.add(std::move(next), {"leader", next_term, "replays the log and leads"});
+    transitions.add(next, {"leader", next_term, "replays the log and leads"});
     begin_new_cluster(state, next_term, transitions);
   }
   if (leading >= 0 && next_term >= 0) {
     State dead = state;
     stop_leader(dead, leading);
-    transitions.add_uncounted_fault(std::move(dead), {"leader", leading, "crashes"});
+    transitions.add_uncounted_fault(dead, {"leader", leading, "crashes"});
     if (scope_.stale_leader) {
       State deposed = state;
       Leader& old = deposed.leaders[static_cast<size_t>(leading)];
       old.status = LeaderStatus::kDeposed;
       old.pending_count = 0;
       old.pending = {};
-      transitions.add_uncounted_fault(std::move(deposed),
+      transitions.add_uncounted_fault(deposed,
                                       {"leader", leading, "is partitioned and keeps running"});
     }
   }
@@ -276,14 +276,14 @@ void Executor::log_transitions(const State& state, int number, TransitionSink& t
     updated.pending.back() = 0;
     --updated.pending_count;
     commit(next, number, command, next.now);
-    transitions.add(std::move(next), {"leader", number, "appends and applies", -1,
-                                      order_executor::command_name(log_.command(command))});
+    transitions.add(next, {"leader", number, "appends and applies", -1,
+                           order_executor::command_name(log_.command(command))});
   }
   if (state_machine(state.log).retired_count() > 0 &&
       state_machine(state.log).time_ms() < state.now) {
     State next = state;
     commit(next, number, log_.number(order_executor::AdvanceTime{}), next.now);
-    transitions.add(std::move(next), {"leader", number, "appends and applies", -1, "Time"});
+    transitions.add(next, {"leader", number, "appends and applies", -1, "Time"});
   }
 }
 
@@ -346,23 +346,22 @@ void Executor::call_transitions(const State& state, int number, TransitionSink& 
       participants_.deliver(next, number, updated);
       if (scope_.synchronous_calls && updated.status == SlotStatus::kResponded)
         deliver_results(next, number, updated);
-      transitions.add(std::move(next), {actor, -1, name_of(slot), order, "received"});
+      transitions.add(next, {actor, -1, name_of(slot), order, "received"});
     } else if (slot.status == SlotStatus::kWaiting) {
       // While a provider job is active, the result is `pending`. That only adds behaviour in scopes
       // where provider calls can time out.
       if (!Participants::job_active(state, slot.orders) || scope_.provider_timeouts > 0) {
         participants_.finish(next, number, updated);
         if (scope_.synchronous_calls) deliver_results(next, number, updated);
-        transitions.add(std::move(next), {actor, -1, name_of(slot), order, "second transaction"});
+        transitions.add(next, {actor, -1, name_of(slot), order, "second transaction"});
       }
     } else {
       deliver_results(next, number, updated);
-      transitions.add(std::move(next),
-                      {"leader", number, "receives the result for", order, name_of(slot)});
+      transitions.add(next, {"leader", number, "receives the result for", order, name_of(slot)});
     }
     State lost = state;
     lose_call(lost, number, lost.leaders[static_cast<size_t>(number)].slots[at]);
-    transitions.add_fault(std::move(lost), Fault::kLostCall,
+    transitions.add_fault(lost, Fault::kLostCall,
                           {"leader", number, "receives no result for", order, name_of(slot)});
   }
 }
@@ -374,7 +373,8 @@ void Executor::projection_transitions(const State& state, int number, Transition
     if (!waiting.present) continue;
     State next = state;
     project(next, number, order);
-    transitions.add(std::move(next),
+    transitions.add(next,
+                    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): a literal.
                     {"leader", number, "projects", order, orders::to_text(waiting.state).data()});
   }
 }
@@ -419,8 +419,8 @@ void Executor::operator_transitions(const State& state, int number, TransitionSi
   const auto entry = [&](int order, const Command& command) {
     State next = state;
     commit(next, number, log_.number(command), next.now);
-    transitions.add(std::move(next), {"operator", -1, "appends an entry for", order,
-                                      order_executor::command_name(command)});
+    transitions.add(next, {"operator", -1, "appends an entry for", order,
+                           order_executor::command_name(command)});
   };
   for (int order = 0; order < kOrdersMax; ++order) {
     const order_executor::Order* known = state_machine(state.log).order(order_id(order));
@@ -453,8 +453,8 @@ void Executor::late_transitions(const State& state, TransitionSink& transitions)
     slot.call = late.call;
     slot.orders = late.orders;
     participants_.deliver(next, late.leader, slot);
-    transitions.add(std::move(next), {late.participant == 0 ? "inventory" : "payment", -1,
-                                      name_of(slot), single_order(late.orders), "received late"});
+    transitions.add(next, {late.participant == 0 ? "inventory" : "payment", -1, name_of(slot),
+                           single_order(late.orders), "received late"});
   }
 }
 

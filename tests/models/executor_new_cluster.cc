@@ -84,7 +84,7 @@ void Executor::begin_new_cluster(const State& state, int first_leader,
   }
   index += kIndexesPerOrder;
   next.log = log_.rebuild({.first_index = index, .first_time_ms = next.now}, rows);
-  transitions.add_fault(std::move(next), Fault::kLostLog,
+  transitions.add_fault(next, Fault::kLostLog,
                         {"operator", -1, "discards the log and begins a new cluster"});
 }
 

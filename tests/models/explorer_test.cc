@@ -69,6 +69,7 @@ TEST(Explorer, GoalReachableOnlyByFaultIsViolation) {
   Sweets sweets;
   sweets.n = 3;
   struct OnlyBySpilling : Sweets {
+    // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): dispatch is static.
     bool is_goal(const State& state) const { return state.spilled == 1 && state.remaining == 3; }
   } model;
   model.n = 3;

@@ -81,8 +81,9 @@ struct ModelCommand {
       if (!only.empty() && scope.name != only) continue;
       const Report report = explore(scope);
       const bool passed = report.complete && report.violated.empty();
-      std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", scope.name.data(), report.states,
-                  report.transitions, report.depth, report.seconds, report.complete ? "yes" : "no",
+      std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", std::string(scope.name).c_str(),
+                  report.states, report.transitions, report.depth, report.seconds,
+                  report.complete ? "yes" : "no",
                   passed                    ? "no violation"
                   : report.violated.empty() ? "limit reached"
                                             : report.violated.c_str());
@@ -104,8 +105,8 @@ struct ModelCommand {
       const Report report = explore(scope);
       bool caught = !report.violated.empty();
       if constexpr (requires { mutant.violation; }) caught = report.violated == mutant.violation;
-      std::printf("%-52s %-10s %5zu %9zu  %s%s\n", mutant.name.data(), scope.name.data(),
-                  report.trace.size(), report.states,
+      std::printf("%-52s %-10s %5zu %9zu  %s%s\n", std::string(mutant.name).c_str(),
+                  std::string(scope.name).c_str(), report.trace.size(), report.states,
                   caught ? "" : "NOT CAUGHT AS EXPECTED: ", report.violated.c_str());
       if (!caught) print_trace(report);
       std::fflush(stdout);

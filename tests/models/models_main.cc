@@ -54,8 +54,9 @@ bool run_scopes(const Options& options) {
     if (options.scope.empty() && scenario.for_mutants) continue;
     const Report report = explore(scenario.scope, options);
     const bool passed = report.complete && report.violated.empty();
-    std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", scenario.scope.name.data(), report.states,
-                report.transitions, report.depth, report.seconds, report.complete ? "yes" : "no",
+    std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", std::string(scenario.scope.name).c_str(),
+                report.states, report.transitions, report.depth, report.seconds,
+                report.complete ? "yes" : "no",
                 passed                    ? "no violation"
                 : report.violated.empty() ? "limit reached"
                                           : report.violated.c_str());
@@ -85,8 +86,8 @@ bool run_mutants(const Options& options) {
     scope.mutant = mutant.mutant;
     const Report report = explore(scope, options);
     const bool caught = !report.trace.empty();
-    std::printf("%2d  %-52s %-11s %5zu %9zu  %s\n", number, mutant.name.data(), scope.name.data(),
-                report.trace.size(), report.states,
+    std::printf("%2d  %-52s %-11s %5zu %9zu  %s\n", number, std::string(mutant.name).c_str(),
+                std::string(scope.name).c_str(), report.trace.size(), report.states,
                 caught ? report.violated.c_str() : "NOT CAUGHT");
     if (options.mutant >= 0) print_trace(report);
     std::fflush(stdout);
@@ -97,7 +98,8 @@ bool run_mutants(const Options& options) {
 
 int list() {
   for (const Scenario& scenario : scenarios()) {
-    std::printf("%-11s %s\n", scenario.scope.name.data(), scenario.scope.description.data());
+    std::printf("%-11s %s\n", std::string(scenario.scope.name).c_str(),
+                std::string(scenario.scope.description).c_str());
   }
   return 0;
 }

@@ -69,7 +69,7 @@ void Orchestrators::add_transitions(const State& state, TransitionSink& transiti
   if (scope_.time_passes) {
     State next = state;
     ++next.now;
-    transitions.add(std::move(next), {"time", -1, "passes"});
+    transitions.add(next, {"time", -1, "passes"});
   }
   sweep_transitions(state, transitions);
   late_submit_transitions(state, transitions);
@@ -84,8 +84,7 @@ void Orchestrators::add_transitions(const State& state, TransitionSink& transiti
     State next = state;
     next.workers[static_cast<size_t>(number)] = {};
     if (worker.pc == Pc::kSubmit) add_late(next, worker);
-    transitions.add_fault(std::move(next), Fault::kOrchestratorCrash,
-                          {"orchestrator", number, "crashes"});
+    transitions.add_fault(next, Fault::kOrchestratorCrash, {"orchestrator", number, "crashes"});
   }
 }
 
@@ -100,18 +99,18 @@ void Orchestrators::client_transitions(const State& state, int number,
         has_response &&
         is_unsuccessful(state.rows[static_cast<size_t>(state.client_response_order[at])]);
     if (has_response && !(rejected && scope_.corrections)) continue;
-    for (int8_t form = 0; form <= (scope_.corrections ? 1 : 0); ++form) {
+    const int8_t forms = scope_.corrections ? 2 : 1;
+    for (int8_t form = 0; form < forms; ++form) {
       State next = state;
       next.client_response[at] = Response::kNone;
       next.client_response_order[at] = -1;
       Worker& worker = next.workers[static_cast<size_t>(number)];
       worker = lookup_worker(static_cast<int8_t>(key), form);
       find(next, worker);
-      transitions.add(std::move(next),
-                      {"orchestrator", number,
-                       form == 0 ? "looks up the key of client"
-                                 : "looks up the key of the corrected request of client",
-                       -1, key == 0 ? "0" : "1"});
+      transitions.add(next, {"orchestrator", number,
+                             form == 0 ? "looks up the key of client"
+                                       : "looks up the key of the corrected request of client",
+                             -1, key == 0 ? "0" : "1"});
     }
   }
 }
@@ -130,7 +129,7 @@ void Orchestrators::background_transitions(const State& state, int number,
     if (lease_expired && (row.state == orders::State::kSubmitting || revived)) {
       State next = state;
       resubmit(next, next.workers[static_cast<size_t>(number)], order);
-      transitions.add(std::move(next), {"orchestrator", number, "takes over", order});
+      transitions.add(next, {"orchestrator", number, "takes over", order});
     }
     const bool again = scope_.mutant == Mutant::kApproveWithoutCas &&
                        row.state == orders::State::kRejected && row.acknowledged;
@@ -140,7 +139,7 @@ void Orchestrators::background_transitions(const State& state, int number,
       next.rows[static_cast<size_t>(order)].reason = Reason::kNone;
       next.rows[static_cast<size_t>(order)].needs_review = false;
       resubmit(next, next.workers[static_cast<size_t>(number)], order);
-      transitions.add(std::move(next), {"orchestrator", number, "approves", order});
+      transitions.add(next, {"orchestrator", number, "approves", order});
     }
   }
 }
@@ -180,7 +179,7 @@ void Orchestrators::sweep_transitions(const State& state, TransitionSink& transi
     Row& updated = next.rows[static_cast<size_t>(order)];
     set_row_state(next, order, orders::State::kRejected);
     updated.reason = abandoned ? Reason::kAbandoned : Reason::kDeclined;
-    transitions.add(std::move(next),
+    transitions.add(next,
                     {"orchestrator", -1, abandoned ? "sweeps the abandoned" : "declines", order});
   }
 }
@@ -352,10 +351,10 @@ void Orchestrators::add_write_transition(State& state, const char* action,
       state.client_response[key] != before.client_response[key]) {
     dead.client_response = before.client_response;
     dead.client_response_order = before.client_response_order;
-    transitions.add_fault(std::move(dead), Fault::kOrchestratorCrash,
+    transitions.add_fault(dead, Fault::kOrchestratorCrash,
                           {"orchestrator", number, action, order, "and crashes before responding"});
   }
-  transitions.add(std::move(state), {"orchestrator", number, action, order});
+  transitions.add(state, {"orchestrator", number, action, order});
 }
 
 void Orchestrators::session_transitions(const State& state, int number,
@@ -380,7 +379,7 @@ void Orchestrators::session_transitions(const State& state, int number,
           scope_.mutant == Mutant::kPaymentOutcomeWithoutCas)
         payment_transitions(state, number, order, transitions);
       respond(next, worker, Response::kOrder);
-      return transitions.add(std::move(next),
+      return transitions.add(next,
                              {"orchestrator", number, "responds `awaiting_payment` for", order});
     }
     case Pc::kStart:
@@ -431,8 +430,7 @@ void Orchestrators::validation_transitions(const State& state, int number,
       respond(early, early_worker, choice.response);
       early_worker = saved_worker;
       early_worker.key = -1;
-      transitions.add(std::move(early),
-                      {"orchestrator", number, "responds early for", worker.order});
+      transitions.add(early, {"orchestrator", number, "responds early for", worker.order});
     }
     if (!write_outcome(next, worker, choice.to, choice.reason, choice.response)) {
       find(next, worker, true);

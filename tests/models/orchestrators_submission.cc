@@ -37,7 +37,7 @@ void Orchestrators::on_event(const State& state, int number, const State& next,
   for (const SubmissionStep& successor : next_steps(worker.submission, event)) {
     State updated = next;
     on_step(updated, updated.workers[static_cast<size_t>(number)], successor);
-    transitions.add(std::move(updated), label);
+    transitions.add(updated, label);
   }
 }
 
@@ -165,7 +165,7 @@ void Orchestrators::submit_transitions(const State& state, int number,
       transitions.add_fault(updated, Fault::kLostSubmit, label);
       updated.late_submits = state.late_submits;
     }
-    if (leader_unavailable) transitions.add(std::move(updated), label);
+    if (leader_unavailable) transitions.add(updated, label);
   }
 }
 
@@ -191,8 +191,7 @@ void Orchestrators::late_submit_transitions(const State& state, TransitionSink& 
       if (late.accept_before <= state_machine.accept_before_ms(order_id(late.order))) continue;
       State next = state;
       executor_.submit(next, leader, late.order, late.accept_before);
-      transitions.add(std::move(next),
-                      {"executor", leader, "processes a late Submit of", late.order});
+      transitions.add(next, {"executor", leader, "processes a late Submit of", late.order});
     }
   }
 }

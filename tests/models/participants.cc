@@ -7,7 +7,6 @@
 namespace bookstore::models {
 namespace {
 
-using order_executor::Call;
 using order_executor::Participant;
 using order_executor::ParticipantState;
 using payment::Outcome;
@@ -203,7 +202,7 @@ void Participants::add_unfenced_transitions(const State& state, TransitionSink& 
       State next = state;
       next.payment.rows[at].state = to;
       next.provider[at].intent = intent;
-      transitions.add(std::move(next), {"provider", -1, label, order});
+      transitions.add(next, {"provider", -1, label, order});
     };
     // A call that began in time may also end after the order was abandoned.
     const bool awaited =
@@ -221,7 +220,7 @@ void Participants::add_unfenced_transitions(const State& state, TransitionSink& 
         payment::decide(before, payment::Phase::kAbort, {.outcomes = facts_of(row)});
     row.state = decision.next;
     start_job(row, decision.action, decision.next == before);
-    transitions.add(std::move(next), {"payment", -1, "sweeps", order});
+    transitions.add(next, {"payment", -1, "sweeps", order});
   }
 }
 
@@ -260,8 +259,7 @@ void Participants::add_transitions(const State& state, TransitionSink& transitio
       }
     }
     if (scope_.mutant == Mutant::kFenceLostOnRestart) next.payment.fence = 0;
-    transitions.add_fault(std::move(next), Fault::kPaymentCrash,
-                          {"payment", -1, "crashes, restarts"});
+    transitions.add_fault(next, Fault::kPaymentCrash, {"payment", -1, "crashes, restarts"});
   }
 }
 
@@ -275,8 +273,8 @@ void Participants::job_transitions(const State& state, int order, int work,
   if (!status.next_call) {
     State next = state;
     complete_job(next.payment.rows[at], work, status);
-    transitions.add(std::move(next), {"payment", -1, "records the provider's results for", order,
-                                      status.facts.empty() ? "none" : ""});
+    transitions.add(next, {"payment", -1, "records the provider's results for", order,
+                           status.facts.empty() ? "none" : ""});
     return;
   }
   const auto record_response = [&](State& next, Intent result) {
@@ -287,9 +285,8 @@ void Participants::job_transitions(const State& state, int order, int work,
     State next = state;
     next.provider[at].intent = executed.after;
     record_response(next, executed.response);
-    transitions.add(std::move(next),
-                    {"provider", -1, kCallNames[static_cast<size_t>(*status.next_call)], order,
-                     kIntentNames[static_cast<size_t>(executed.response)]});
+    transitions.add(next, {"provider", -1, kCallNames[static_cast<size_t>(*status.next_call)],
+                           order, kIntentNames[static_cast<size_t>(executed.response)]});
   }
   State next = state;
   if (*status.next_call < ProviderCall::kRead) {
@@ -297,7 +294,7 @@ void Participants::job_transitions(const State& state, int order, int work,
   }
   record_response(next, Intent::kTimeout);
   transitions.add_fault(
-      std::move(next), Fault::kProviderTimeout,
+      next, Fault::kProviderTimeout,
       {"provider", -1, "times out on", order, kCallNames[static_cast<size_t>(*status.next_call)]});
 }
 
@@ -310,8 +307,7 @@ void Participants::late_transitions(const State& state, int order,
     for (const ProviderResult& executed : execute(ledger.intent, kind)) {
       State next = state;
       next.provider[static_cast<size_t>(order)].intent = executed.after;
-      transitions.add(std::move(next),
-                      {"provider", -1, kCallNames[static_cast<size_t>(call)], order, "late"});
+      transitions.add(next, {"provider", -1, kCallNames[static_cast<size_t>(call)], order, "late"});
     }
   }
 }

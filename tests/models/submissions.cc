@@ -24,7 +24,7 @@ enum Base : uint8_t {
 
 Submission::Step apply_event(Submission& submission, SubmissionEvent event) {
   const uint8_t detail = event & 31;
-  switch (event & ~31) {
+  switch (static_cast<Base>(event & ~31)) {
     case kStartProbing:
       return submission.start(std::nullopt, kEarly);
     case kStartAt:

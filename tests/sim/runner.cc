@@ -208,6 +208,7 @@ Failure run_one(Workload workload, uint64_t seed, double minutes, std::string* t
 std::vector<const char*> fault_names(Workload workload) {
   if (workload == Workload::kShop) return {std::begin(kShopFaultNames), std::end(kShopFaultNames)};
   std::vector<const char*> names;
+  names.reserve(kFaults);
   for (int i = 0; i < kFaults; ++i) names.push_back(name_of(static_cast<Fault>(i)));
   return names;
 }
@@ -229,6 +230,7 @@ Report run_seeds(const Plan& plan) {
   }
   while (!workers.empty()) {
     std::vector<pollfd> waiting;
+    waiting.reserve(workers.size());
     for (const auto& worker : workers) waiting.push_back({worker->pipe(), POLLIN, 0});
     ::poll(waiting.data(), waiting.size(), 500);
     for (size_t i = workers.size(); i-- > 0;) {

@@ -57,8 +57,8 @@ class ShopSimulation::LossyProvider final : public payment::Provider {
 
  private:
   template <class Call>
-  std::invoke_result_t<Call> call_with_faults(Call call) {
-    const absl::Status timed_out = absl::DeadlineExceededError("timed out");
+  std::invoke_result_t<Call> call_with_faults(const Call& call) {
+    absl::Status timed_out = absl::DeadlineExceededError("timed out");
     if (!simulation_.chance(simulation_.conditions_.lost_percent)) return call();
     switch (simulation_.random_.below(3)) {
       case 0:

@@ -8,10 +8,13 @@
 namespace bookstore::sim {
 
 void ShopSimulation::write(Node& node) {
-  if (node.write == nullptr && (node.write = node.replica().next_write()) != nullptr) {
+  const bool was_writing = node.write != nullptr, was_saving = node.save != nullptr;
+  if (!was_writing) node.write = node.replica().next_write();
+  if (!was_writing && node.write != nullptr) {
     schedule(node, write_duration_us(node), [this, &node] { finish_write(node); });
   }
-  if (node.save == nullptr && (node.save = node.replica().next_save()) != nullptr) {
+  if (!was_saving) node.save = node.replica().next_save();
+  if (!was_saving && node.save != nullptr) {
     schedule(node, random_up_to(50 * kMs), [this, &node] {
       const auto snapshot = std::exchange(node.save, nullptr);
       ++outcome_.snapshots;

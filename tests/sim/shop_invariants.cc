@@ -7,7 +7,6 @@
 namespace bookstore::sim {
 namespace {
 
-using order_executor::Call;
 using order_executor::Decision;
 using order_executor::ParticipantState;
 using orders::State;

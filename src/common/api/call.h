@@ -136,7 +136,9 @@ class Routes {
   // until the next add().
   template <class Handler, class... Dependencies>
   Entry& add(const Route& route, Handler handler, Dependencies... dependencies) {
-    return add_entry(route, [=](Call& call) { call.reply(handler(dependencies..., call)); });
+    return add_entry(route,
+                     [handler = std::move(handler), ... dependencies = std::move(dependencies)](
+                         Call& call) { call.reply(handler(dependencies..., call)); });
   }
   template <class Handler, class... Dependencies>
   Entry& add(const Route&&, Handler, Dependencies...) = delete;

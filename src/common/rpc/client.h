@@ -96,7 +96,7 @@ class Client {
     google::protobuf::MessageLite* raw = reply.get();
     return start(method.service, method.name, method.traffic_class, request, raw,
                  std::move(options),
-                 [reply = std::move(reply), done = std::move(done)](absl::Status status) {
+                 [reply = std::move(reply), done = std::move(done)](const absl::Status& status) {
                    if (status.ok()) {
                      done(std::move(*reply));
                    } else {

@@ -49,6 +49,7 @@ size_t index_in(const Row& row, std::string_view column, std::span<const std::st
 // Returns the value of `parse(text)`, a std::optional. Rejects the row if there is none.
 template <class T>
 T parsed(const Row& row, std::string_view column, std::optional<T> (*parse)(std::string_view),
+         // NOLINTNEXTLINE(performance-unnecessary-value-param): most types are movable.
          T if_damaged = T()) {
   std::optional<T> value = parse(row.text(column));
   if (!value) row.reject(column, "has an invalid value");

@@ -89,7 +89,7 @@ Attempt read_attempt(const postgres::Row& row) {
 History::History(postgres::Pool& pool, Config config, telemetry::Registry& metrics,
                  PageCallback loaded)
     : pool_(pool),
-      config_(std::move(config)),
+      config_(config),
       on_page_(std::move(loaded)),
       written_(metrics.counter("bookstore_fraud_history_written_total",
                                "Attempts and declines written to the database.")),
@@ -119,7 +119,7 @@ void History::decline(Declined declined) {
 }
 
 void History::enqueue(Item item) {
-  if (writer_.add(std::move(item))) return;
+  if (writer_.add(item)) return;
   dropped_.increment();
   telemetry::Throttle("attempts_dropped", "", kDroppedLogIntervalMs)
       .log(telemetry::Level::kWarning, {{"queued", std::to_string(config_.queue_max)},

@@ -29,8 +29,7 @@ class HistoryTest : public ::testing::Test {
   // The counters and history of one service instance.
   struct Process {
     Process(postgres::Pool& pool, History::Config config)
-        : history(pool, std::move(config), metrics,
-                  [this](const History::Page& page) { load(page); }) {}
+        : history(pool, config, metrics, [this](const History::Page& page) { load(page); }) {}
     void load(const History::Page& page) {
       const std::lock_guard lock(mutex);
       for (const Attempt& attempt : page.attempts) counters.record(attempt);
@@ -58,7 +57,7 @@ class HistoryTest : public ::testing::Test {
     History history;
   };
   std::unique_ptr<Process> start(History::Config config = {}) {
-    return std::make_unique<Process>(database_->pool(), std::move(config));
+    return std::make_unique<Process>(database_->pool(), config);
   }
   // Returns true if the counts of card 9 reach the given values before the deadline.
   bool wait_for_counts(Process& process, uint32_t attempts, uint32_t declines) {

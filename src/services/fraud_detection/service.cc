@@ -104,12 +104,10 @@ Service::Service(Config config, Dependencies dependencies)
 
 // The handlers never block, so they run on the thread that receives the call.
 void Service::register_on(rpc::Server& server) {
-  server.handle_async(fraud::kInit, [this](auto call, InitRequest request, auto respond) {
-    respond(init(*call, request));
-  });
-  server.handle_async(fraud::kReport, [this](auto, ReportRequest request, auto respond) {
-    respond(report(request));
-  });
+  server.handle_async(fraud::kInit, [this](const auto& call, const InitRequest& request,
+                                           const auto& respond) { respond(init(*call, request)); });
+  server.handle_async(fraud::kReport, [this](const auto&, const ReportRequest& request,
+                                             const auto& respond) { respond(report(request)); });
 }
 
 void Service::load(const History::Page& page) {

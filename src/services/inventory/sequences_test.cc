@@ -91,6 +91,7 @@ class InventorySequences : public InventoryFixture {
   // Reads the rows of these orders from the database in the model's representation.
   std::map<std::string, ModelRow> rows_of(const std::vector<OrderCall>& batch) {
     std::vector<std::string> ids;
+    ids.reserve(batch.size());
     for (const OrderCall& call : batch) ids.push_back(call.order_id);
     std::map<std::string, ModelRow> rows;
     const auto found =

@@ -20,7 +20,7 @@ void add_service(rpc::Server& server, Store& store, telemetry::Registry& metrics
     participant::add_method<OrderCall>(
         server, {metrics, "inventory", phase}, method, phase,
         [](const auto& from, OrderCall& to) { fill(from, to); },
-        [&store](auto... arguments) { return store.call(arguments...); });
+        [&store](const auto&... arguments) { return store.call(arguments...); });
   };
   add(wire::kPrepare, Phase::kPrepare);
   add(wire::kCommit, Phase::kCommit);

@@ -47,6 +47,7 @@ std::vector<Line> merge_lines(std::span<const Line> lines) {
   std::map<std::string_view, int64_t> by_book;
   for (const Line& line : lines) by_book[line.book_id] += line.quantity;
   std::vector<Line> merged;
+  merged.reserve(by_book.size());
   for (const auto& [book_id, quantity] : by_book)
     merged.push_back({std::string(book_id), quantity});
   return merged;

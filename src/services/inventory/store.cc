@@ -17,7 +17,6 @@ namespace {
 
 using postgres::Bytes;
 using postgres::Param;
-using postgres::Result;
 using postgres::Row;
 using postgres::Statement;
 using postgres::Transaction;
@@ -77,6 +76,7 @@ constexpr Statement kUpdateOrders{
 
 absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
   std::vector<std::string_view> order_ids;
+  order_ids.reserve(orders.size());
   for (const OrderCall& order : orders) order_ids.push_back(order.order_id);
   BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(fence, order_ids));
   if (phase != Phase::kPrepare) return absl::OkStatus();
@@ -239,7 +239,7 @@ absl::StatusOr<std::vector<OrderResult>> Store::call(Phase phase, uint64_t fence
   std::vector<OrderResult> results;
   if (orders.empty()) return results;
   BOOKSTORE_CRASH_BEFORE_ONE(crash_point_of(phase));
-  const absl::Status status =
+  absl::Status status =
       postgres::in_transaction(pool_, deadline, [&](Transaction& transaction) -> absl::Status {
         BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked,
                                    lock_rows(transaction, phase, term, cluster_id, orders));

@@ -117,6 +117,7 @@ TEST_F(InventoryTest, VectorClockPersistsAcrossCalls) {
   auto reply =
       send_batch(Phase::kPrepare, 1, {{order, {{"emma", 1}}, leader.send("send Prepare")}})[0];
   std::vector<std::string> texts;
+  texts.reserve(reply.events.size());
   for (const auto& event : reply.events) texts.push_back(event.text);
   EXPECT_THAT(texts, ElementsAre("recv Prepare", "prepared", "send Prepare reply"));
   EXPECT_EQ(reply.clock.to_json(), "{\"executor-1.1\":1, \"inventory\":3}");
@@ -249,6 +250,7 @@ TEST_F(InventoryTest, ConcurrentCallsNeitherOversellNorDeadlock) {
   std::latch start(kThreads);
   std::atomic<int> failures{0};
   std::vector<std::thread> threads;
+  threads.reserve(kThreads);
   for (int t = 0; t < kThreads; ++t) {
     threads.emplace_back([&, t] {
       base::SeededRandom random(static_cast<uint64_t>(t) + 1);
@@ -291,6 +293,7 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
   std::latch start(kThreads);
   std::atomic<int> next{0}, prepared{0}, refused{0}, failures{0};
   std::vector<std::thread> threads;
+  threads.reserve(kThreads);
   for (int t = 0; t < kThreads; ++t) {
     threads.emplace_back([&, t] {
       base::SeededRandom random(static_cast<uint64_t>(t) + 7);
@@ -349,7 +352,7 @@ TEST_F(InventoryTest, ConcurrentPrepareFromTwoLeadersHoldsOnce) {
       start.arrive_and_wait();
       out = store_->call(Phase::kPrepare, fence, {{order, {{"emma", 1}}, {}}}, deadline());
     };
-    const auto term = static_cast<uint64_t>(2 * round + 1);
+    const auto term = 2 * static_cast<uint64_t>(round) + 1;
     absl::StatusOr<std::vector<OrderResult>> old_leader, new_leader;
     std::thread other([&] { prepare(term, old_leader); });
     prepare(term + 1, new_leader);

@@ -40,6 +40,7 @@ std::function<documents::Shop()> document_shop(const Options& options) {
 
 std::vector<std::string> fraud_feature_names() {
   std::vector<std::string> names;
+  names.reserve(fraud_detection::kFeatureCount);
   for (size_t i = 0; i < fraud_detection::kFeatureCount; ++i)
     names.emplace_back(fraud_detection::feature_name(i));
   return names;

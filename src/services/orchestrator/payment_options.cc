@@ -12,7 +12,7 @@ constexpr size_t kSigningSecretsMax = 4;
 
 absl::StatusOr<std::vector<crypto::Secret>> read_signing_secrets(const std::string& file) {
   BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret text, keys::read_key_text(file));
-  const absl::Status malformed = absl::InvalidArgumentError(
+  absl::Status malformed = absl::InvalidArgumentError(
       "--stripe-webhook-secret-file: " + file +
       " must contain one to four signing secrets (whsec_…), one per line; Stripe's Dashboard shows "
       "the secret on the page of the webhook");

@@ -108,7 +108,7 @@ TEST(OrderClocks, FlushAndEraseEmitEachEventOnce) {
   const Order order = order_with("a", one("orchestrator-1"));
   OrderClocks clocks(1, 1);
   clocks.tick(order, "recv Submit");
-  const std::string sent = clocks.tick(order, "send Submit reply");
+  clocks.tick(order, "send Submit reply");
   EXPECT_TRUE(clocks.take_ready().empty());
   clocks.flush(order.id);
   auto ready = clocks.take_ready();

@@ -38,7 +38,7 @@ class Executor {
         node_.start([this](const auto& transitions) { projector_.add(transitions); },
                     [](const auto& reason) { ADD_FAILURE() << reason; }, notes);
     EXPECT_TRUE(started.ok()) << started;
-    projector_.start([this](auto ids) {
+    projector_.start([this](const auto& ids) {
       node_.projected(ids);
       const std::lock_guard lock(mutex_);
       for (const auto& order : ids) durable_.insert(order.id.value);

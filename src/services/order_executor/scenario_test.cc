@@ -202,7 +202,7 @@ class ScenarioRunner {
   }
 
   static std::string describe(const Command& command) {
-    const std::string name = command_name(command);
+    std::string name = command_name(command);
     if (const auto* c = std::get_if<Begin>(&command)) return name + " " + join(c->ids);
     if (const auto* c = std::get_if<Retire>(&command)) {
       return name + absl::StrJoin(c->orders, "", [](std::string* out, const RetiredOrder& order) {

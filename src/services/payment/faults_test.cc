@@ -264,6 +264,7 @@ TEST_F(FaultsTest, WrongCapturedAmountIsProtocolViolation) {
 TEST_F(FaultsTest, RetriesDoNotStarveFirstAttempts) {
   restart_payments({.pending_after_ms = 20, .provider_timeout_ms = 1'000, .provider_threads = 2});
   std::vector<OrderCall> unresponsive;
+  unresponsive.reserve(2);
   for (int i = 0; i < 2; ++i) unresponsive.push_back(new_call());
   for (const OrderCall& call : unresponsive) {
     send_one(Phase::kPrepare, call);

@@ -30,7 +30,8 @@ std::vector<StepOutcomes> all_outcomes() {
   for (const Outcome authorise : kOutcomes) {
     for (const Outcome capture : kOutcomes) {
       for (const Outcome cancel : kOutcomes) {
-        for (const Outcome void_ : kOutcomes) all.push_back({authorise, capture, cancel, void_});
+        for (const Outcome voiding : kOutcomes)
+          all.push_back({authorise, capture, cancel, voiding});
       }
     }
   }

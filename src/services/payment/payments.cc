@@ -70,6 +70,7 @@ absl::Status captured_error(const std::string& order_id) {
 
 absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
   std::vector<std::string_view> order_ids;
+  order_ids.reserve(orders.size());
   for (const OrderCall& order : orders) order_ids.push_back(order.order_id);
   BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(fence, order_ids));
   for (const OrderCall& order : orders) {
@@ -164,6 +165,7 @@ base::Deadline Payments::pending_time(base::Deadline deadline) const {
 
 absl::Status Payments::sweep(const std::vector<std::string>& order_ids, base::Deadline deadline) {
   std::vector<OrderCall> orders;
+  orders.reserve(order_ids.size());
   for (const std::string& order_id : order_ids) orders.push_back({order_id, "", {}, {}});
   std::vector<ProviderTask> tasks;
   const auto begin = [&](LockedRows& locked, Writes& writes) {

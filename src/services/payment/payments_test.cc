@@ -245,6 +245,7 @@ TEST_F(PaymentsTest, VectorClockPersistsAcrossCalls) {
   order.clock = leader.send("send Prepare");
   const auto prepared = send_one(Phase::kPrepare, 1, order);
   std::vector<std::string> texts;
+  texts.reserve(prepared.events.size());
   for (const auto& event : prepared.events) texts.push_back(event.text);
   EXPECT_THAT(texts, ElementsAre("recv Prepare", "send Prepare reply"));
   EXPECT_EQ(prepared.clock.to_json(), "{\"executor-1.1\":1, \"payment\":2}");
@@ -336,6 +337,7 @@ TEST_F(PaymentsTest, PrepareThatConflictsWithConcurrentInsertIsRetried) {
 
 TEST_F(PaymentsTest, BatchWritesAllOutcomesInOneTransaction) {
   std::vector<OrderCall> batch;
+  batch.reserve(kBatchOrdersMax);
   for (size_t i = 0; i < kBatchOrdersMax; ++i) batch.push_back(new_call());
   for (const auto& result : send_batch(Phase::kCommit, 1, batch))
     EXPECT_EQ(result.code, ResultCode::kCommitted);

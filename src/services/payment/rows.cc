@@ -252,7 +252,7 @@ absl::Status RowStore::transact(
     const uint64_t fence = caller ? caller->fence : locked.highest_fence;
     return write_and_commit(transaction, static_cast<int64_t>(fence), writes);
   };
-  const absl::Status status = postgres::in_transaction(pool_, deadline, work);
+  absl::Status status = postgres::in_transaction(pool_, deadline, work);
   if (!unchecked) return status;
   if (const absl::Status compared = ledger_check_->request_comparison(deadline); !compared.ok()) {
     return absl::UnavailableError(compared.message());

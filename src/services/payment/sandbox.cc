@@ -125,6 +125,7 @@ template <class Row>
 void add_rows(postgres::Batch& batch, const postgres::Statement& statement,
               const std::map<std::string, Row>& rows, auto... fields) {
   std::vector<const Row*> values;
+  values.reserve(rows.size());
   for (const auto& [key, row] : rows) values.push_back(&row);
   if (!values.empty()) batch.add(statement, {postgres::column(values, fields)...});
 }
@@ -307,7 +308,7 @@ absl::StatusOr<IntentResponse> SandboxProvider::create_intent(const NewPaymentIn
                                                               const std::string& key,
                                                               IntentCall call) {
   const std::string id = new_intent_id(ids::make_ulid(pool_.clock(), random_), intent.order_id);
-  const IntentResponse created = create_sandbox_intent(intent, id);
+  IntentResponse created = create_sandbox_intent(intent, id);
   if (created.kind != IntentResponse::Kind::kOk) return created;
   if (const auto faults = faults_of(intent.payment_method_id); !faults.empty())
     BOOKSTORE_RETURN_IF_ERROR(faults_.arm(fault_key_of(id), faults, call.deadline));

@@ -30,6 +30,7 @@ class SandboxTest : public PaymentFixture {
   // Returns the results of `call` for the numbers 0 to 7, which share transactions.
   static auto concurrently(const auto& call) {
     std::vector<std::future<decltype(call(0))>> calls;
+    calls.reserve(8);
     for (int i = 0; i < 8; ++i) calls.push_back(std::async(std::launch::async, call, i));
     std::multiset<decltype(call(0))> results;
     for (auto& result : calls) results.insert(result.get());

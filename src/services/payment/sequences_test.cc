@@ -151,6 +151,7 @@ class PaymentSequences : public IntentFixture {
  protected:
   void expect_same_rows(const Model& model, const std::vector<OrderCall>& batch) {
     std::vector<std::string> ids;
+    ids.reserve(batch.size());
     for (const OrderCall& call : batch) ids.push_back(call.order_id);
     std::map<std::string, ModelRow> rows;
     for (const auto& row :
@@ -249,6 +250,7 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
     last_batch = batch;
     if (random.below(20) == 0) continue;  // Simulates a lost coordinator request.
     std::vector<OrderCall> calls;
+    calls.reserve(batch.size());
     for (const ActiveOrder& order : batch) calls.push_back(order.call);
     const auto results = payments_->call(last_phase, fence, calls, deadline());
     ASSERT_TRUE(results.ok()) << results.status();

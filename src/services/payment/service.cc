@@ -176,7 +176,7 @@ void add_service(rpc::Server& server, Vault& vault, Payments& payments,
     participant::add_method<OrderCall>(
         server, {metrics, "payment", phase}, method, phase,
         [](const auto& from, OrderCall& to) { fill(from, to); },
-        [&payments](auto... arguments) { return payments.call(arguments...); });
+        [&payments](const auto&... arguments) { return payments.call(arguments...); });
   };
   add(wire::kPrepare, Phase::kPrepare);
   add(wire::kCommit, Phase::kCommit);
@@ -193,7 +193,8 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
   const auto reads =
       std::make_shared<base::WorkerPool>("register", limits.threads + limits.queue_capacity, 0);
   server.handle_async(
-      wire::kRegisterPaymentMethod, [&vault, reads](auto call, auto request, auto respond) {
+      wire::kRegisterPaymentMethod,
+      [&vault, reads](const auto& call, const auto& request, const auto& respond) {
         if (reads->try_submit([&vault, call, request, respond] {
               respond(register_payment_method(vault, *call, request));
             })) {
@@ -204,7 +205,7 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
   server.handle_async(
       wire::kAuthorise, [&authoriser, &clock, shopper = make_pool("authorise", limits.threads),
                          background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
-                            auto call, auto request, auto respond) {
+                            const auto& call, const auto& request, const auto& respond) {
         const base::Deadline deadline = call->deadline();
         // A call that starts late would time out after some of its writes.
         const base::DurationMs needed_ms =

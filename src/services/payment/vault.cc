@@ -181,7 +181,7 @@ absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const Call
   const std::vector<Param> epoch = {call.order_id, call.epoch.attempt, call.epoch.restart};
   BOOKSTORE_ASSIGN_OR_RETURN(const auto existing, pool_.query(kRowExists, epoch, deadline));
   if (existing.empty()) return found;
-  const absl::Status status =
+  absl::Status status =
       postgres::in_transaction(pool_, deadline, [&](Transaction& transaction) -> absl::Status {
         found.reset();
         BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kFindEpoch, epoch));

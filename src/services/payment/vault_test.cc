@@ -31,7 +31,7 @@ class VaultTest : public PaymentFixture {
     return std::make_unique<Vault>(*pool_, provider, random_, "payment");
   }
   TokeniseReply tokenise(const std::string& order, std::string_view number = kNumber,
-                         checkers::Epoch epoch = {1, 0}, causality::VectorClock clock = {}) {
+                         checkers::Epoch epoch = {1, 0}, const causality::VectorClock& clock = {}) {
     const auto reply = vault_->tokenise({.order_id = order,
                                          .epoch = epoch,
                                          .card = {number, 12, 2040, "Ada Lovelace"},

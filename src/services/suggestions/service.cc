@@ -117,9 +117,8 @@ Service::Service(Config config, Store& store, Recommender recommender, const bas
 
 void Service::register_on(rpc::Server& server) {
   // Init only stores ids in memory, so it runs inline. The other methods block on the database.
-  server.handle_async(api::kInit, [this](auto call, const InitRequest& request, auto respond) {
-    respond(init(*call, request));
-  });
+  server.handle_async(api::kInit, [this](const auto& call, const InitRequest& request,
+                                         const auto& respond) { respond(init(*call, request)); });
   server.handle(api::kSuggest, [this](rpc::ServerCall& call, const SuggestRequest& request) {
     return suggest(call, request);
   });

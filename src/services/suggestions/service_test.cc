@@ -233,7 +233,7 @@ TEST_F(SuggestionsService, SearchAppliesEachTradeFilter) {
   for (api::SearchRequest& request : requests) {
     request.set_query("desert planets");
     request.set_limit(3);  // Walden is only the fourth nearest book.
-    SCOPED_TRACE(&request - requests.data());
+    SCOPED_TRACE(request.ShortDebugString());
     const auto reply = client_->call_and_wait(api::kSearch, request, {.deadline = deadline()});
     ASSERT_TRUE(reply.ok()) << reply.status();
     ASSERT_EQ(reply->hits_size(), 1);

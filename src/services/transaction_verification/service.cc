@@ -65,11 +65,12 @@ Service::Service(Config config, const base::Clock& clock, telemetry::Registry& m
 // The handlers never block, so they run on the thread that receives the call. They take requests by
 // value, so that the card number can be wiped and the order data can be moved.
 void Service::register_on(rpc::Server& server) {
-  server.handle_async(verification::kInit, [this](auto call, InitRequest request, auto respond) {
-    respond(init(*call, std::move(request)));
-  });
+  server.handle_async(verification::kInit,
+                      [this](const auto& call, InitRequest request, const auto& respond) {
+                        respond(init(*call, std::move(request)));
+                      });
   server.handle_async(verification::kCheckCard,
-                      [this](auto call, CheckCardRequest request, auto respond) {
+                      [this](const auto& call, CheckCardRequest request, const auto& respond) {
                         respond(check_card(*call, std::move(request)));
                       });
 }

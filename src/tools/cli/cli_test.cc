@@ -11,6 +11,7 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "cli/commands.h"
 #include "http/problem.h"
@@ -63,7 +64,7 @@ class CliTest : public ::testing::Test {
     router_.add(method, path, [this](const std::shared_ptr<http::Exchange>& exchange) {
       const http::Request& request = exchange->request();
       std::string query;
-      for (const auto& [name, value] : request.query) query += name + "=" + value + ";";
+      for (const auto& [name, value] : request.query) query += absl::StrCat(name, "=", value, ";");
       sent_.push_back({request.path, query, std::string(request.header("Authorization")),
                        std::string(request.header("If-Match")), request.body});
       http::Response response = request.method == "GET" ? get_ : post_;
@@ -397,6 +398,7 @@ class EveryCommandTest : public CliTest {
     if (name == "logs") text += std::string(" --why ") + kId;
     const std::vector<std::string> words = absl::StrSplit(text + " " + options, ' ');
     std::vector<const char*> argv;
+    argv.reserve(words.size());
     for (const std::string& word : words) argv.push_back(word.c_str());
     return run(argv, false);
   }

@@ -407,7 +407,7 @@ absl::Status Platform::create_service_roles() {
   auto roles = ensure_service_roles(
       state_, postgres_ ? postgres_->url("postgres", "bookstore") : endpoints_.database, clock_,
       base::Deadline::after(clock_, kDatabaseTimeoutMs));
-  if (roles.ok()) endpoints_.service_databases = *std::move(roles);
+  if (roles.ok()) endpoints_.service_databases = std::move(*roles);
   if (roles.ok() || postgres_ || !absl::IsPermissionDenied(roles.status())) return roles.status();
   console_.line("WARNING: all services use the database owner's role: " +
                 base::str(roles.status().message()));
@@ -516,7 +516,7 @@ void Platform::add_derived_options(const ServiceInstance& service,
 absl::Status Platform::wait_until_ready(const ServiceInstance& service) {
   const uint16_t port = readiness_port(service, endpoints_);
   const bool closed = cluster_.state == ClusterAssessment::State::kClosed;
-  const absl::Status ready = wait_for_service(
+  absl::Status ready = wait_for_service(
       service.name, [&] { return has_started(port, closed, clock_); }, *supervisor_, *logs_, stop_,
       clock_, base::Deadline::after(clock_, kServiceStartTimeoutMs));
   if (!absl::IsDeadlineExceeded(ready)) return ready;

@@ -248,6 +248,7 @@ class Check {
 void print_report(const CheckTokenizerOptions& options, const Findings& findings) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> rows;
+  rows.reserve(findings.kinds.size());
   for (const ComparedTexts& kind : findings.kinds) {
     rows.push_back({{kind.label},
                     {std::to_string(kind.texts)},

@@ -23,6 +23,7 @@ inline Order ordinary_order() {
 
 inline std::vector<std::string> reasons_of(const Score& score) {
   std::vector<std::string> reasons;
+  reasons.reserve(score.contributions.size());
   for (const Contribution& part : score.contributions) reasons.push_back(part.reason);
   return reasons;
 }

@@ -76,7 +76,8 @@ struct Platform {
                  readiness, clock, random, metrics) {
     backends.export_metrics(metrics);
     gateway.serve(routes);
-    router.wrap_handlers([this](const http::Route& served, http::Handler handler) -> http::Handler {
+    router.wrap_handlers([this](const http::Route& served,
+                                const http::Handler& handler) -> http::Handler {
       const auto entry = std::ranges::find_if(routes.entries(), [&](const auto& candidate) {
         return candidate.route->method == served.method && candidate.route->path == served.pattern;
       });

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "ids/ids.h"
 
 namespace bookstore::payment {
@@ -104,7 +105,8 @@ class IntentContract {
     } while (!page_token.empty());
     for (const auto& [id, expected] : expected_) {
       std::string found;
-      for (const auto& [kind, outcome] : listed[id]) found += kind + " " + outcome + "; ";
+      for (const auto& [kind, outcome] : listed[id])
+        found += absl::StrCat(kind, " ", outcome, "; ");
       EXPECT_EQ(found, expected) << id;
     }
     const auto newest = value(ledger.newest_operations(256, call().deadline));

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "tests/fakes/payment/intent_fixture.h"
 
 namespace bookstore::payment {
@@ -139,7 +140,7 @@ class IntentSequences : public IntentFixture {
       const std::string ours = ledger_of(order);
       const std::string theirs =
           outcomes[order.order_id + ":authorise"] + "/" + outcomes[order.order_id + ":capture"];
-      SCOPED_TRACE(order.order_id + " " + state + ": " + ours);
+      SCOPED_TRACE(absl::StrCat(order.order_id, " ", state, ": ", ours));
       ++final_states[state];
       if (stage == Stage::kCompleted) {
         EXPECT_EQ(state, "committed");

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
@@ -32,7 +33,7 @@ bool is_child_of(const fs::path& process, pid_t parent) {
   std::string line;
   std::getline(file, line);
   const size_t name_ends = line.rfind(')');  // The state and the parent PID follow.
-  return name_ends != std::string::npos && std::atoi(line.c_str() + name_ends + 4) == parent;
+  return name_ends != std::string::npos && std::stoi(line.substr(name_ends + 4)) == parent;
 }
 
 }  // namespace
@@ -185,8 +186,10 @@ std::vector<pid_t> TwoServers::processes(int server) const {
   std::vector<pid_t> all = {postmaster};
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator("/proc", ignored)) {
-    const pid_t pid = std::atoi(entry.path().filename().c_str());
-    if (pid > 0 && is_child_of(entry.path(), postmaster)) all.push_back(pid);
+    pid_t pid = 0;
+    if (absl::SimpleAtoi(entry.path().filename().string(), &pid) &&
+        is_child_of(entry.path(), postmaster))
+      all.push_back(pid);
   }
   return all;
 }

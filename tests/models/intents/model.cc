@@ -90,7 +90,7 @@ const char* Model::violated(const State& state) const {
   const Status stored = state.provider.statuses[state.row.intent];
   if (has_payment_ended(state) && stored != kNone && !has_ended(stored)) return kHoldLeftOpen;
   if (state.order == OrderState::kNeedsAttention &&
-      order->attention_kind != AttentionKind::kCaptureDeclined) {
+      (order == nullptr || order->attention_kind != AttentionKind::kCaptureDeclined)) {
     return kProtocolViolation;
   }
   return nullptr;

@@ -44,6 +44,7 @@ void Cluster::set_log(raft::NodeId id, const std::vector<raft::Term>& terms, raf
   Member& member = at(id);
   member.node = nullptr;
   std::vector<raft::Entry> entries;
+  entries.reserve(terms.size());
   for (const raft::Term one : terms) {
     entries.push_back({one, entries.size() + 1, raft::EntryKind::kNormal, raft::Payload()});
   }
@@ -237,6 +238,7 @@ std::vector<raft::EntryId> Cluster::log_of(raft::NodeId id) {
   const bool readable = log.read(log.first_index(), log.last_index() + 1, raft::kNoLimit, &entries);
   BOOKSTORE_CHECK(readable, id);
   std::vector<raft::EntryId> ids;
+  ids.reserve(entries.size());
   for (const raft::Entry& entry : entries) ids.push_back(entry.id());
   return ids;
 }

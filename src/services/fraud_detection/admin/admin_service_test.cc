@@ -529,7 +529,7 @@ TEST_F(FraudAdminTest, QueuedAssessmentOfErasedOrDeletedOrderIsNotStored) {
 }
 
 TEST_F(FraudAdminTest, WriterWaitsForUncommittedErasure) {
-  const std::string order_id = scored_order();
+  scored_order();
   auto lease = pool().acquire(deadline()).value();
   ASSERT_TRUE(lease
                   ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0;"

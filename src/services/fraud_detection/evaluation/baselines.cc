@@ -132,6 +132,7 @@ absl::StatusOr<std::vector<double>> score_by_plain_regression(std::span<const Ev
       const std::vector<double> weights,
       learning::minimise(loss, std::vector<double>(std::tuple_size_v<PlainInputs>)));
   std::vector<double> scores;
+  scores.reserve(rows.size());
   for (const PlainInputs& row : rows) scores.push_back(plain_margin(row, weights));
   return scores;
 }

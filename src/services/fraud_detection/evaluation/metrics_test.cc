@@ -13,6 +13,7 @@ namespace {
 std::vector<Prediction> random_predictions(uint64_t seed) {
   base::SeededRandom random(seed);
   std::vector<Prediction> predictions;
+  predictions.reserve(40);
   for (uint64_t i = 0; i < 40; ++i) {
     predictions.push_back({.score = static_cast<double>(random.below(6)),
                            .fraud = i == 0 || (i > 1 && random.below(4) == 0),
@@ -71,7 +72,8 @@ TEST(CardPrecision, WithTiedScoresDoesNotDependOnTheInputOrder) {
 TEST(ThresholdCurve, CountsTheOrdersAtOrAboveAnyThreshold) {
   const std::vector<Prediction> predictions = random_predictions(1);
   const std::vector<ThresholdCounts> curve = threshold_curve(predictions);
-  for (double threshold = -0.5; threshold <= 6; threshold += 0.5) {
+  for (int halves = -1; halves <= 12; ++halves) {
+    const double threshold = halves / 2.0;
     size_t frauds = 0, good = 0;
     for (const Prediction& order : predictions) {
       if (order.score >= threshold) ++(order.fraud ? frauds : good);

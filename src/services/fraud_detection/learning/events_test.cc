@@ -103,8 +103,9 @@ TEST(Replay, EventsBeforePeriodCountAsHistory) {
 TEST(Replay, FeaturesDoNotDependOnLaterEventsOrOwnLabel) {
   base::SeededRandom random(1);
   std::vector<Event> events;
+  events.reserve(300);
   for (int index = 0; index < 300; ++index) {
-    events.push_back({.at_ms = index * 3 * kHourMs,
+    events.push_back({.at_ms = 3 * kHourMs * index,
                       .keys = {1 + random.below(9), 1 + random.below(9), 0, 1},
                       .amount_minor = static_cast<int64_t>(random.below(9'000)),
                       .currency = "EUR",

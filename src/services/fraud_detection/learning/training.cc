@@ -78,6 +78,7 @@ std::vector<Term> terms_of_feature(size_t feature, const std::vector<float>& val
 // are recent, but only they still count those labels later, as the rules do.
 std::vector<size_t> features_by_preference() {
   std::vector<size_t> features;
+  features.reserve(kSubjectCount);
   for (size_t subject = 0; subject < kSubjectCount; ++subject)
     features.push_back(index_of(static_cast<Subject>(subject), EvidenceFeature::kFrauds365d));
   for (size_t feature = 0; feature < kFeatureCount; ++feature) {
@@ -101,6 +102,7 @@ std::vector<Term> choose_terms(const std::vector<Sample>& samples) {
   for (const size_t feature : features_by_preference()) {
     const Term clamped{.feature = feature, .maximum = kTermValueMax};
     std::vector<float> values;
+    values.reserve(samples.size());
     for (const Sample& sample : samples) {
       values.push_back(static_cast<float>(clamped.value(sample.example->features)));
     }
@@ -200,6 +202,7 @@ absl::Status fit_model(const std::vector<Sample>& samples, Model& model) {
     rows.back().inputs.reserve(model.terms.size() + 1);
   }
   std::vector<double> scales;
+  scales.reserve(model.terms.size());
   for (Term& term : model.terms) scales.push_back(add_input(term, samples, rows));
   const auto earlier_count =
       static_cast<size_t>(std::ranges::count(samples, false, &Sample::held_out));

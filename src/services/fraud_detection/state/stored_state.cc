@@ -112,7 +112,7 @@ std::string StoredState::load_models(const std::vector<store::StoredModel>& mode
     const auto role = stored.state == contracts::fraud::MODEL_STATE_ACTIVE ? &Snapshot::active
                                                                            : &Snapshot::shadow;
     auto model = parse_model(stored.document);
-    next.*role = model.ok() ? std::make_shared<const Model>(*std::move(model)) : previous.*role;
+    next.*role = model.ok() ? std::make_shared<const Model>(*model) : previous.*role;
     if (!model.ok())
       error = "model " + stored.version + " is invalid: " + base::str(model.status().message());
   }

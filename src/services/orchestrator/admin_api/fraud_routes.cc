@@ -42,7 +42,7 @@ absl::Status fraud_problem(const api::Call& call, const absl::Status& status) {
 // is not retried, because the retry of a successful call would fail with NOT_FOUND.
 template <class Method, class Convert>
 api::Deferred call_fraud(rpc::Client& fraud, api::Call& call, const Method& method,
-                         const typename Method::Request& request, Convert convert,
+                         const typename Method::Request& request, const Convert& convert,
                          base::DurationMs timeout_ms = api::kCommandTimeoutMs) {
   const rpc::CallOptions options{.deadline = call.deadline_after(timeout_ms),
                                  .traceparent = call.request().traceparent,

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/check.h"
 #include "base/text/utf8.h"
@@ -139,9 +140,10 @@ absl::Status check_query(const api::Route& route, const std::vector<std::string>
     if (std::ranges::find(known, name) == known.end()) {
       const std::string safe_name = name.size() <= 40 && catalogue::printable(name) ? name : "?";
       const std::string valid = known.empty() ? "none" : absl::StrJoin(known, ", ");
-      return api::problem("invalid_parameter",
-                          "Unknown parameter " + safe_name + ". Valid parameters: " + valid + ".",
-                          {{"query:" + safe_name, "unknown", "There is no such parameter."}});
+      return api::problem(
+          "invalid_parameter",
+          absl::StrCat("Unknown parameter ", safe_name, ". Valid parameters: ", valid, "."),
+          {{"query:" + safe_name, "unknown", "There is no such parameter."}});
     }
     // The public routes have stricter rules of their own.
     if (route.is_admin() && !is_utf8(value))

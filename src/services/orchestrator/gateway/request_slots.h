@@ -22,7 +22,7 @@ class RequestSlots {
   using Start = std::function<void()>;
   static constexpr size_t kQueuedPerClientMax = 128;  // Per kind of request.
 
-  explicit RequestSlots(LimitOptions options) : options_(std::move(options)) {}
+  explicit RequestSlots(LimitOptions options) : options_(options) {}
 
   // Takes a slot for an event stream or a long poll. Returns false if the shared budget or the
   // share of the client or of the order is used up.

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/str_cat.h"
 #include "crypto/hash.h"
 #include "orchestrator/gateway/operator_auth.h"
 #include "tests/fakes/orchestrator/platform.h"
@@ -20,10 +21,10 @@ constexpr const char* kTokenNames[] = {"read",    "orders",  "catalogue", "clust
 // A "forged" request has the cookie but not the CSRF header.
 constexpr const char* kCredentialForms[] = {"bearer", "cookie", "forged"};
 
-Callers callers_with(std::span<const char* const> tokens, std::vector<std::string> forms,
+Callers callers_with(std::span<const char* const> tokens, const std::vector<std::string>& forms,
                      Callers callers = {}) {
   for (const std::string token : tokens) {
-    for (const std::string& form : forms) callers.insert(token + " " + form);
+    for (const std::string& form : forms) callers.insert(absl::StrCat(token, " ", form));
   }
   return callers;
 }
@@ -175,7 +176,7 @@ class RouteAccessTest : public ::testing::Test {
     const operators::Authenticator& authenticator = access_.authenticator();
     for (const std::string name : kTokenNames) {
       for (const std::string form : kCredentialForms) {
-        http::Headers& headers = callers[name + " " + form];
+        http::Headers& headers = callers[absl::StrCat(name, " ", form)];
         if (form == "bearer") {
           headers.set("Authorization", "Bearer " + base::to_hex(crypto::sha256(name)));
           continue;

@@ -89,8 +89,8 @@ struct DependencyProbes::Probe {
   }
 };
 
-DependencyProbes::DependencyProbes(std::vector<Service> services, process::Readiness& readiness,
-                                   const base::Clock& clock)
+DependencyProbes::DependencyProbes(const std::vector<Service>& services,
+                                   process::Readiness& readiness, const base::Clock& clock)
     : clock_(clock) {
   for (const Service& service : services) {
     auto probe = std::make_shared<Probe>();

@@ -50,7 +50,7 @@ class DependencyProbes {
 
   // Registers the checks with `readiness` and starts probing. `readiness` and `clock` must outlive
   // this object.
-  DependencyProbes(std::vector<Service> services, process::Readiness& readiness,
+  DependencyProbes(const std::vector<Service>& services, process::Readiness& readiness,
                    const base::Clock& clock);
   DependencyProbes(const DependencyProbes&) = delete;
   DependencyProbes& operator=(const DependencyProbes&) = delete;

@@ -51,7 +51,7 @@ void ClusterClock::on_database_time(base::WallMs database_ms, base::WallMs wall_
 
 std::optional<ClusterClock::Checkpoint> ClusterClock::take_checkpoint() {
   if (!synchronised_) return std::nullopt;
-  const Checkpoint checkpoint{boot_, ahead_ms_, database_ahead_ms_};
+  Checkpoint checkpoint{boot_, ahead_ms_, database_ahead_ms_};
   if (last_checkpoint_ &&
       std::abs(last_checkpoint_->database_ahead_ms - database_ahead_ms_) < kCheckpointDriftMs) {
     return std::nullopt;

@@ -42,7 +42,7 @@ class MemberCluster {
     config.replica.driver.log.segment_size = 8'192;
     std::vector<std::string> notes;
     auto member = Member::start(*host.disk, config, random, now_ms, notes);
-    if (member.ok()) host.member = *std::move(member);
+    if (member.ok()) host.member = std::move(*member);
     for (uint32_t id = 1; id <= size_; ++id) host.routes[id] = static_cast<int>(id);
     return member.status();
   }

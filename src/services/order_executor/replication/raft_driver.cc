@@ -260,7 +260,7 @@ void RaftDriver::dispatch(raft::Message message) {
   } else if (message.type == raft::MessageType::kStorageApply) {
     apply(message);
   } else if (message.type == raft::MessageType::kSnapshot) {
-    send_snapshot(std::move(message));
+    send_snapshot(message);
   } else if (!is_below_election_floor(message)) {
     const raft::NodeId to = message.to;
     messages_.push_back({to, std::move(message)});
@@ -405,7 +405,7 @@ void RaftDriver::install(const raft::Snapshot& snapshot) {
 }
 
 absl::Status RaftDriver::restore_error(const raft::Snapshot& snapshot) const {
-  const absl::Status error = state_machine_.apply_error();
+  absl::Status error = state_machine_.apply_error();
   if (!error.ok()) return error;
   return absl::DataLossError(absl::StrCat("the snapshot of entry ", snapshot.last_included.index,
                                           " is intact, but this version cannot read it"));
@@ -456,7 +456,7 @@ std::string RaftDriver::abstention_reason() const {
 // Chunked snapshot transfer for RaftDriver. The Raft core sees only a complete snapshot message or
 // a failed transfer.
 
-void RaftDriver::send_snapshot(raft::Message message) {
+void RaftDriver::send_snapshot(const raft::Message& message) {
   const raft::NodeId to = message.to;
   SnapshotSender sender(message.snapshot->last_included, message.term,
                         raft::encode(*message.snapshot), config_.chunk_bytes);

@@ -205,7 +205,7 @@ class RaftDriver {
   bool write_is_due() const;
 
   // Snapshot transfer.
-  void send_snapshot(raft::Message message);
+  void send_snapshot(const raft::Message& message);
   void send_chunk(raft::NodeId to, Transfer& transfer);
   void tick_transfers();
   raft::StepResult receive_chunk(raft::NodeId from, const SnapshotChunk& chunk);

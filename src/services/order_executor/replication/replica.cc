@@ -277,7 +277,7 @@ absl::StatusOr<Replica::Submitted> Replica::submit_result(const Committed& commi
                      absl::StrCat(static_cast<int>(committed.applied.verdict)));
 }
 
-void Replica::administer(Planner plan, const ids::OrderId& id, Done<AdminResult> done) {
+void Replica::administer(Planner plan, const ids::OrderId& id, const Done<AdminResult>& done) {
   if (!leading()) return done(AdminResult());
   Plan planned = plan(state_machine_, id);
   if (const auto* rejection = std::get_if<Rejection>(&planned)) return done(reject(id, *rejection));

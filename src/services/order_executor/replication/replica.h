@@ -116,7 +116,7 @@ class Replica final : private StateMachine {
   // Plans an operator command (state_machine/admin_commands.h). administer() proposes the resulting
   // command.
   using Planner = Plan (*)(const OrderStateMachine&, const ids::OrderId&);
-  void administer(Planner plan, const ids::OrderId& id, Done<AdminResult> done);
+  void administer(Planner plan, const ids::OrderId& id, const Done<AdminResult>& done);
   std::optional<OrderDetail> describe(const ids::OrderId& id, base::SteadyMs now_ms) const;
 
   // Delivers the result of a call from take_work(), exactly once. `coordinator` is the value that
@@ -147,7 +147,8 @@ class Replica final : private StateMachine {
                       base::SteadyMs now_ms);
   // Applies `edit` to the queue settings and replicates them. `done` receives the new settings, or
   // empty if this member is not the leader.
-  void configure(const std::function<void(Configure&)>& edit, Done<std::optional<Configure>> done);
+  void configure(const std::function<void(Configure&)>& edit,
+                 const Done<std::optional<Configure>>& done);
   // Starts a leader transfer to the best voter, for example before shutdown.
   void step_down(base::SteadyMs now_ms);
   // Completes all pending requests at shutdown. Those already in the log get an unknown outcome.

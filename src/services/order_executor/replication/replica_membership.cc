@@ -136,7 +136,7 @@ void Replica::promote(base::SteadyMs now_ms) {
 }
 
 void Replica::configure(const std::function<void(Configure&)>& edit,
-                        Done<std::optional<Configure>> done) {
+                        const Done<std::optional<Configure>>& done) {
   if (!leading()) return done(std::nullopt);
   Configure settings = state_machine_.configuration();
   edit(settings);

@@ -74,6 +74,7 @@ class ReplicaClusterTest : public testing::Test {
   // Replies to the call with PREPARED for all of its orders.
   void reply_prepared(const Replica::OutgoingBatch& list) {
     std::vector<ClockedResult> results;
+    results.reserve(list.call.orders.size());
     for (const OutgoingOrder& order : list.call.orders) {
       results.push_back({{order.id, ParticipantState::kPrepared, ""}, order.clock});
     }

@@ -95,7 +95,7 @@ void Node::submit(Submit submit, Replica::Done<Submitted> done) {
     done(Submitted{task_queue_->closed() ? Outcome::kNotLeader : Outcome::kQueueFull, {}, ""});
 }
 
-void Node::find(ids::OrderId id, Replica::Done<Found> done) {
+void Node::find(ids::OrderId id, const Replica::Done<Found>& done) {
   post_request(done, [this, id = std::move(id), done] {
     replica().read(
         [this, id, done](const absl::Status& read) {
@@ -107,22 +107,22 @@ void Node::find(ids::OrderId id, Replica::Done<Found> done) {
   });
 }
 
-void Node::retry(ids::OrderId id, AdminDone done) {
+void Node::retry(ids::OrderId id, const AdminDone& done) {
   post_request(done,
                [this, id = std::move(id), done] { replica().administer(plan_retry, id, done); });
 }
 
-void Node::abort(ids::OrderId id, AdminDone done) {
+void Node::abort(ids::OrderId id, const AdminDone& done) {
   post_request(done,
                [this, id = std::move(id), done] { replica().administer(plan_abort, id, done); });
 }
 
-void Node::cancel(ids::OrderId id, AdminDone done) {
+void Node::cancel(ids::OrderId id, const AdminDone& done) {
   post_request(done,
                [this, id = std::move(id), done] { replica().administer(plan_cancel, id, done); });
 }
 
-void Node::describe(ids::OrderId id, Replica::Done<std::optional<OrderDetail>> done) {
+void Node::describe(ids::OrderId id, const Replica::Done<std::optional<OrderDetail>>& done) {
   post_request(
       done, [this, id = std::move(id), done] { done(replica().describe(id, clock_.steady_ms())); });
 }
@@ -213,7 +213,7 @@ void Node::dispatch_work(Replica::Work work) {
   }
   for (Replica::OutgoingBatch& batch : work.calls) {
     batch.call.cluster_id = member_->cluster_id();
-    call(std::move(batch));
+    call(batch);
   }
   if (!work.unretired.empty()) on_transitions_(work.unretired);
   if (!work.transitions.empty()) on_transitions_(work.transitions);
@@ -222,7 +222,7 @@ void Node::dispatch_work(Replica::Work work) {
   }
 }
 
-void Node::call(Replica::OutgoingBatch batch) {
+void Node::call(const Replica::OutgoingBatch& batch) {
   participants_.call(batch.call, [task_queue = task_queue_, this, send = batch.request,
                                   coordinator = batch.coordinator](auto reply) {
     // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
@@ -292,7 +292,7 @@ void Node::deliver(raft::NodeId from, std::vector<RaftDriver::Content> messages,
 }
 
 void Node::change_cluster(ClusterChange change, raft::NodeId id, std::string address,
-                          AdminDone done) {
+                          const AdminDone& done) {
   post_request(done, [this, change, id, address = std::move(address), done] {
     if (config_.transport == nullptr) {
       const Rejection no_transport{"no_transport",
@@ -310,7 +310,7 @@ void Node::change_cluster(ClusterChange change, raft::NodeId id, std::string add
 }
 
 void Node::configure(std::function<void(Configure&)> edit,
-                     Replica::Done<std::optional<Configure>> done) {
+                     const Replica::Done<std::optional<Configure>>& done) {
   post_request(done, [this, edit = std::move(edit), done] { replica().configure(edit, done); });
 }
 
@@ -471,7 +471,7 @@ void Node::on_database(DatabaseReading reading) {
   task_queue_->post([this, reading = std::move(reading)] { apply_reading(reading); });
 }
 
-void Node::join(JoinRequest request, Replica::Done<JoinResponse> done) {
+void Node::join(JoinRequest request, const Replica::Done<JoinResponse>& done) {
   post_request(done, [this, request = std::move(request), done] {
     const JoinResponse response = member_->join(request, clock_.steady_ms());
     if (response.admitted_term != 0) config_.transport->update_peer(request.from, request.address);
@@ -479,7 +479,7 @@ void Node::join(JoinRequest request, Replica::Done<JoinResponse> done) {
   });
 }
 
-void Node::read_log(Replica::Done<OrderStateMachine> done) {
+void Node::read_log(const Replica::Done<OrderStateMachine>& done) {
   post_request(done, [this, done] { done(replica().state_at_end_of_log()); });
 }
 

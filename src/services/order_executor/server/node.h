@@ -184,14 +184,14 @@ class Node {
   void submit(Submit submit, Replica::Done<Submitted> done);
   // Reads an order linearizably. Returns UNAVAILABLE if the node is stopping, its task queue is
   // full or no majority responds within 1 s, and RESOURCE_EXHAUSTED if 10,000 reads are pending.
-  void find(ids::OrderId id, Replica::Done<Found> done);
+  void find(ids::OrderId id, const Replica::Done<Found>& done);
   // Operator commands (state_machine/admin_commands.h). `done` runs once the entry is durable and
   // applied, or with a rejection.
-  void retry(ids::OrderId id, AdminDone done);
-  void abort(ids::OrderId id, AdminDone done);
-  void cancel(ids::OrderId id, AdminDone done);  // on behalf of the customer
+  void retry(ids::OrderId id, const AdminDone& done);
+  void abort(ids::OrderId id, const AdminDone& done);
+  void cancel(ids::OrderId id, const AdminDone& done);  // on behalf of the customer
   // Returns an order's details, or empty if the state machine does not have it.
-  void describe(ids::OrderId id, Replica::Done<std::optional<OrderDetail>> done);
+  void describe(ids::OrderId id, const Replica::Done<std::optional<OrderDetail>>& done);
   // Reports that the terminal rows of these orders are durable in the database.
   void projected(std::vector<RetiredOrder> orders);
 
@@ -202,19 +202,20 @@ class Node {
   absl::Status check_peer(raft::NodeId from, const PeerMetadata& metadata) {
     return member_->check_peer(from, metadata);
   }
-  void join(JoinRequest request, Replica::Done<JoinResponse> done);
+  void join(JoinRequest request, const Replica::Done<JoinResponse>& done);
 
   // Returns Replica::state_at_end_of_log().
-  void read_log(Replica::Done<OrderStateMachine> done);
+  void read_log(const Replica::Done<OrderStateMachine>& done);
 
   // Delivers messages and metadata from a peer. Drops them if 16,384 tasks are queued.
   void deliver(raft::NodeId from, std::vector<RaftDriver::Content> messages, PeerMetadata metadata);
   // Changes the membership or transfers leadership. `address` is used only when adding a member.
-  void change_cluster(ClusterChange change, raft::NodeId id, std::string address, AdminDone done);
+  void change_cluster(ClusterChange change, raft::NodeId id, std::string address,
+                      const AdminDone& done);
   // Applies `edit` to the queue settings. `done` receives the new settings, or empty if this member
   // is not the leader.
   void configure(std::function<void(Configure&)> edit,
-                 Replica::Done<std::optional<Configure>> done);
+                 const Replica::Done<std::optional<Configure>>& done);
 
   Status status() const;
   // Returns the current cluster time (the clock stamped on log entries; clock/cluster_clock.h),
@@ -236,7 +237,7 @@ class Node {
                base::DurationMs write_ms);
   void fail(const absl::Status& status);
   void dispatch_work(Replica::Work work);
-  void call(Replica::OutgoingBatch batch);
+  void call(const Replica::OutgoingBatch& batch);
   void save_snapshot();
   void on_saved(const SnapshotReport& report);
 

@@ -246,8 +246,9 @@ class NodeClusterTest : public testing::Test {
       const raft::NodeId at = leader();
       if (at == raft::kNoNode) return false;
       std::promise<absl::StatusOr<Node::AdminResult>> promise;
-      members_.at(at).node->change_cluster(change, id, absl::StrCat("member-", id),
-                                           [&promise](auto result) { promise.set_value(result); });
+      members_.at(at).node->change_cluster(
+          change, id, absl::StrCat("member-", id),
+          [&promise](const auto& result) { promise.set_value(result); });
       auto future = promise.get_future();
       BOOKSTORE_CHECK(future.wait_for(kWaitTimeout) == std::future_status::ready,
                       "the cluster change timed out");
@@ -289,12 +290,14 @@ class NodeClusterTest : public testing::Test {
                        ShippingClass::kExpress,
                        VectorClock().encode(),
                        clock_.wall_ms() + 120'000};
-    members_.at(at).node->submit(order, [&response](auto result) { response.set_value(result); });
+    members_.at(at).node->submit(order,
+                                 [&response](const auto& result) { response.set_value(result); });
     return response.get_future().get();
   }
   absl::StatusOr<Node::Found> find(raft::NodeId at, const std::string& id) {
     std::promise<absl::StatusOr<Node::Found>> response;
-    members_.at(at).node->find({id}, [&response](auto result) { response.set_value(result); });
+    members_.at(at).node->find({id},
+                               [&response](const auto& result) { response.set_value(result); });
     return response.get_future().get();
   }
 
@@ -340,7 +343,7 @@ TEST_F(NodeClusterTest, StoppingLeaderCompletesRequestsAndTransfersLeadership) {
                                ShippingClass::kExpress,
                                VectorClock().encode(),
                                clock_.wall_ms() + 120'000},
-                              [&response](auto result) { response.set_value(result); });
+                              [&response](const auto& result) { response.set_value(result); });
   members_.at(1).node->stop();
   const auto last = response.get_future().get();
   ASSERT_TRUE(last.ok()) << last.status();

@@ -127,7 +127,7 @@ std::string Node::not_voting_reason(const Member::Status& standing) const {
 }
 
 std::string Node::no_leader_reason() const {
-  const std::string reason = replica().driver().abstention_reason();
+  std::string reason = replica().driver().abstention_reason();
   if (!reason.empty()) return reason;
   size_t voters = 0, reachable = 0;
   for (const ClusterView::MemberView& member : cluster_->members) {

@@ -199,24 +199,24 @@ void add_admin(rpc::Server& server, Node& node) {
     };
   };
   server.handle_async(wire::kRetryOrder,
-                      [&node, responder](std::shared_ptr<rpc::ServerCall>,
-                                         wire::AdminRequest request, Respond respond) {
+                      [&node, responder](const std::shared_ptr<rpc::ServerCall>&,
+                                         const wire::AdminRequest& request, Respond respond) {
                         node.retry({request.order_id()}, responder(std::move(respond)));
                       });
   server.handle_async(wire::kAbortOrder,
-                      [&node, responder](std::shared_ptr<rpc::ServerCall>,
-                                         wire::AdminRequest request, Respond respond) {
+                      [&node, responder](const std::shared_ptr<rpc::ServerCall>&,
+                                         const wire::AdminRequest& request, Respond respond) {
                         node.abort({request.order_id()}, responder(std::move(respond)));
                       });
   server.handle_async(wire::kCancelOrder,
-                      [&node, responder](std::shared_ptr<rpc::ServerCall>,
-                                         wire::AdminRequest request, Respond respond) {
+                      [&node, responder](const std::shared_ptr<rpc::ServerCall>&,
+                                         const wire::AdminRequest& request, Respond respond) {
                         node.cancel({request.order_id()}, responder(std::move(respond)));
                       });
   server.handle_async(
       wire::kDescribeOrder,
-      [&node](std::shared_ptr<rpc::ServerCall>, wire::GetOrderRequest request,
-              std::function<void(absl::StatusOr<wire::DescribeOrderReply>)> respond) {
+      [&node](const std::shared_ptr<rpc::ServerCall>&, const wire::GetOrderRequest& request,
+              const std::function<void(absl::StatusOr<wire::DescribeOrderReply>)>& respond) {
         node.describe({request.order_id()}, [respond](auto detail) {
           if (!detail.ok()) return respond(detail.status());
           respond(*detail ? write(**detail) : wire::DescribeOrderReply());
@@ -255,7 +255,7 @@ std::optional<ClusterChange> read_change(wire::ClusterChange change) {
 void add_cluster(rpc::Server& server, Node& node) {
   server.handle_async(
       wire::kChangeCluster,
-      [&node](const std::shared_ptr<rpc::ServerCall>&, wire::ChangeClusterRequest request,
+      [&node](const std::shared_ptr<rpc::ServerCall>&, const wire::ChangeClusterRequest& request,
               const std::function<void(absl::StatusOr<wire::ChangeClusterReply>)>& respond) {
         const auto change = read_change(request.change());
         const bool needs_address = change == ClusterChange::kAdd;
@@ -271,7 +271,7 @@ void add_cluster(rpc::Server& server, Node& node) {
       });
   server.handle_async(
       wire::kConfigure,
-      [&node](const std::shared_ptr<rpc::ServerCall>&, wire::ConfigureRequest request,
+      [&node](const std::shared_ptr<rpc::ServerCall>&, const wire::ConfigureRequest& request,
               const std::function<void(absl::StatusOr<wire::ConfigureReply>)>& respond) {
         const auto edit = [request](Configure& settings) {
           if (request.has_queue_capacity()) settings.queue_capacity = request.queue_capacity();
@@ -460,8 +460,9 @@ void end_commit_span(telemetry::Span& span, const absl::StatusOr<Node::Submitted
 
 void add_submit(rpc::Server& server, Node& node) {
   server.handle_async(
-      wire::kSubmit, [&node](std::shared_ptr<rpc::ServerCall> call, wire::SubmitRequest request,
-                             std::function<void(absl::StatusOr<wire::SubmitReply>)> respond) {
+      wire::kSubmit,
+      [&node](const std::shared_ptr<rpc::ServerCall>& call, const wire::SubmitRequest& request,
+              const std::function<void(absl::StatusOr<wire::SubmitReply>)>& respond) {
         auto submit = read_submit(request, call->incoming_clock());
         if (!submit.ok()) return respond(submit.status());
         const auto span = std::make_shared<telemetry::Span>(call->traceparent(), "raft commit");
@@ -483,8 +484,9 @@ void add_submit(rpc::Server& server, Node& node) {
 
 void add_get_order(rpc::Server& server, Node& node) {
   server.handle_async(
-      wire::kGetOrder, [&node](std::shared_ptr<rpc::ServerCall>, wire::GetOrderRequest request,
-                               std::function<void(absl::StatusOr<wire::GetOrderReply>)> respond) {
+      wire::kGetOrder,
+      [&node](const std::shared_ptr<rpc::ServerCall>&, const wire::GetOrderRequest& request,
+              const std::function<void(absl::StatusOr<wire::GetOrderReply>)>& respond) {
         node.find({request.order_id()}, [&node, respond](absl::StatusOr<Node::Found> found) {
           if (!found.ok()) return respond(found.status());
           wire::GetOrderReply reply =
@@ -498,8 +500,9 @@ void add_get_order(rpc::Server& server, Node& node) {
 void add_status(rpc::Server& server, Node& node, const RpcParticipants& participants) {
   server.handle_async(
       wire::kStatus,
-      [&node, &participants](std::shared_ptr<rpc::ServerCall>, wire::StatusRequest request,
-                             std::function<void(absl::StatusOr<wire::StatusReply>)> respond) {
+      [&node, &participants](
+          const std::shared_ptr<rpc::ServerCall>&, const wire::StatusRequest& request,
+          const std::function<void(absl::StatusOr<wire::StatusReply>)>& respond) {
         wire::StatusReply reply = write(node.status());
         if (request.with_breakers()) {
           for (const rpc::BreakerReport& breaker : participants.breakers())

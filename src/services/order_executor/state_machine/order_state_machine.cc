@@ -224,6 +224,7 @@ std::optional<OrderSummary> OrderStateMachine::find(const ids::OrderId& id) cons
 
 std::vector<ids::OrderId> OrderStateMachine::known_ids() const {
   std::vector<ids::OrderId> ids;
+  ids.reserve(orders_.size());
   for (const auto& [id, order] : orders_) ids.push_back(id);
   for (const auto& [accept_before_ms, id] : by_expiry_) ids.push_back(id);
   std::sort(ids.begin(), ids.end());

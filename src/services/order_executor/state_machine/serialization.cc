@@ -210,6 +210,7 @@ std::optional<OrderStateMachine> OrderStateMachine::decode(std::string_view byte
   state_machine.retired_index_ = reader.in().u64();
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
     Order order = reader.order();
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.Move): each iteration has its own variable.
     if (!reader.ok() || !state_machine.restore(std::move(order))) return std::nullopt;
   }
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
@@ -217,6 +218,7 @@ std::optional<OrderStateMachine> OrderStateMachine::decode(std::string_view byte
     ids::OrderId id{reader.in().string()};
     Finished finished{reader.state(), reader.in().string(), reader.in().u64(), accept_before_ms};
     reader.expect(orders::terminal(finished.state));
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.Move): each iteration has its own variable.
     if (!reader.ok() || !state_machine.restore(std::move(id), std::move(finished)))
       return std::nullopt;
   }

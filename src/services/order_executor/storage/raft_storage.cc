@@ -53,7 +53,7 @@ absl::Status RaftStorage::bootstrap(Disk& disk, const raft::ConfState& config,
 absl::StatusOr<std::unique_ptr<RaftStorage>> RaftStorage::open(Disk& disk, const Options& options,
                                                                std::vector<std::string>& notes) {
   std::unique_ptr<RaftStorage> log(new RaftStorage(disk, options));
-  const absl::Status recovered = log->recover(notes);
+  absl::Status recovered = log->recover(notes);
   if (recovered.ok()) return log;
   if (!absl::IsDataLoss(recovered)) return recovered;
   const bool alone = log->hard_state_store_ != nullptr && log->single_member();

@@ -1,6 +1,7 @@
 #include "order_executor/storage/snapshot_store.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstdio>
 
 #include "absl/strings/str_cat.h"
@@ -45,11 +46,11 @@ std::string snapshot_name(uint64_t index) {
 }
 
 std::optional<uint64_t> snapshot_index(std::string_view name) {
-  unsigned long long index = 0;
-  if (std::sscanf(std::string(name).c_str(), "snapshot-%16llx.bin", &index) != 1) {
+  uint64_t index = 0;
+  const std::string_view digits = name.substr(name.find('-') + 1);
+  if (std::from_chars(digits.begin(), digits.end(), index, 16).ec != std::errc() ||
+      snapshot_name(index) != name)
     return std::nullopt;
-  }
-  if (snapshot_name(index) != name) return std::nullopt;
   return index;
 }
 
@@ -76,7 +77,7 @@ absl::Status SnapshotStore::quarantine(const std::vector<std::string>& damaged) 
 absl::Status SnapshotStore::save(const Snapshot& snapshot) {
   const std::string name = snapshot_name(snapshot.index);
   const std::string temporary = name + ".tmp";
-  const absl::Status written = write(temporary, snapshot);
+  absl::Status written = write(temporary, snapshot);
   if (!written.ok()) {
     // Best effort, to free the space on a full disk. Recovery also removes temporary files.
     (void)disk_.remove(temporary);

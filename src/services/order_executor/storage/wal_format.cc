@@ -1,6 +1,7 @@
 #include "order_executor/storage/wal_format.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstdio>
 
 #include "base/bytes.h"
@@ -41,9 +42,11 @@ std::string segment_name(uint64_t number) {
 }
 
 std::optional<uint64_t> segment_number(std::string_view name) {
-  unsigned long long number = 0;
-  if (std::sscanf(std::string(name).c_str(), "wal-%16llx.log", &number) != 1) return std::nullopt;
-  if (segment_name(number) != name) return std::nullopt;
+  uint64_t number = 0;
+  const std::string_view digits = name.substr(name.find('-') + 1);
+  if (std::from_chars(digits.begin(), digits.end(), number, 16).ec != std::errc() ||
+      segment_name(number) != name)
+    return std::nullopt;
   return number;
 }
 

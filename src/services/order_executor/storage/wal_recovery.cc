@@ -320,7 +320,7 @@ absl::Status WalRecovery::truncate_tail(size_t position) {
 
 // Copies the current segment from `position` on to a new file and returns the file's name.
 absl::StatusOr<std::string> WalRecovery::copy_tail(size_t position) {
-  const std::string name = absl::StrCat(name_, kWalCopyInfix, position);
+  std::string name = absl::StrCat(name_, kWalCopyInfix, position);
   BOOKSTORE_ASSIGN_OR_RETURN(auto copy, disk_.create(name));
   BOOKSTORE_RETURN_IF_ERROR(copy->write(0, remaining_bytes(position)));
   BOOKSTORE_RETURN_IF_ERROR(copy->sync());

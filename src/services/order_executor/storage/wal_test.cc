@@ -24,7 +24,7 @@ struct Opened {
 Opened open_wal(Disk& disk, Wal::Options options = kSmallSegments) {
   Opened opened;
   opened.wal = Wal::open(
-      disk, options, [&](const LogEntry& entry) { opened.entries.push_back(entry); },
+      disk, std::move(options), [&](const LogEntry& entry) { opened.entries.push_back(entry); },
       opened.recovered);
   return opened;
 }
@@ -261,7 +261,6 @@ TEST(Wal, RecoveryTruncatesCorruptLastBatchAndKeepsCopy) {
     ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(3, 2)).ok());
   }
   const auto [name, end] = tail_of(disk);
-  const std::string intact = disk.contents(name);
   disk.flip_bit(name, end - kTrailerSize - 5);
   const Opened opened = open_wal(disk);
   ASSERT_TRUE(opened.wal.ok()) << opened.wal.status();

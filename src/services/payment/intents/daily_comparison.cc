@@ -154,7 +154,7 @@ absl::StatusOr<int64_t> DailyComparison::count_differences(const std::stop_token
 }
 
 absl::StatusOr<int64_t> DailyComparison::compare(std::stop_token stop) {
-  const absl::StatusOr<int64_t> found = count_differences(stop);
+  absl::StatusOr<int64_t> found = count_differences(stop);
   if (found.ok() && *found > 0) {
     telemetry::log(telemetry::Level::kError, "provider_differs",
                    {{"operations", std::to_string(*found)}});

@@ -41,7 +41,7 @@ bool create_preparing_row(const AuthoriseCall& call, LockedRows& locked, Writes&
 }  // namespace
 
 AuthoriseBegin begin_authorise(const AuthoriseCall& call, LockedRows& locked, Writes& writes) {
-  const AuthoriseBegin unavailable{{AuthorisationStatus::kUnavailable}};
+  AuthoriseBegin unavailable{{AuthorisationStatus::kUnavailable}};
   const OrderRow& row = locked.orders[call.order_id];
   const OrderStatus order = locked.order_statuses[call.order_id];
   const bool awaiting = order == OrderStatus::kAwaitingPayment;

@@ -114,6 +114,7 @@ TEST_F(IntentPaymentsTest, ConcurrentAuthoriseFromSeveralReplicasCapturesOnce) {
   const AuthoriseCall order = place("pm_card_threeDSecure2Required");
   for (const AuthorisationStatus expected : {kActionRequired, kAuthorised}) {
     std::vector<std::future<AuthorisationStatus>> replies;
+    replies.reserve(4);
     for (int replica = 0; replica < 4; ++replica) {
       replies.push_back(std::async(std::launch::async, [&] {
         return Authoriser(*pool_, *flaky_, nullptr).authorise(order, {}, deadline()).value().status;

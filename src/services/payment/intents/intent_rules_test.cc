@@ -30,7 +30,7 @@ class IntentRules : public ::testing::Test {
   void set_order(OrderStatus status) { payments_.set_order_status(order_.order_id, status); }
   // Runs `before` ahead of the next call of that name, which then fails with `fault`.
   void fail_once(
-      std::string_view name, Fault fault, std::function<void()> before = [] {}) {
+      std::string_view name, Fault fault, const std::function<void()>& before = [] {}) {
     flaky_.fault = [name, fault, before, armed = true](std::string_view call,
                                                        const std::string&) mutable {
       if (call != name || !std::exchange(armed, false)) return Fault::kNone;

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include <future>
+#include <thread>
 
 #include "contracts/methods.h"
 #include "payment/service.h"
@@ -94,7 +95,7 @@ TEST_F(IntentServiceTest, BlockedPollDelaysNeitherShopperNorCoordinator) {
     }
     return FlakyIntents::Fault::kNone;
   };
-  auto poll = std::async(std::launch::async, [&] { send_authorise(blocked, true); });
+  const std::jthread poll([&] { send_authorise(blocked, true); });
   entered.get_future().wait();
   EXPECT_EQ(send_authorise(polled, true), wire::AUTHORISATION_STATUS_PENDING);
   EXPECT_EQ(row_state(polled), "");

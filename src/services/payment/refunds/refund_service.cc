@@ -76,7 +76,8 @@ void add_refund_methods(rpc::Server& server, Refunds& refunds, SandboxRefunds& s
   // The handler owns the threads, and the server outlives every call.
   auto threads = std::make_shared<base::WorkerPool>("refund", kRefundThreads, kRefundQueueCapacity);
   server.handle_async(
-      wire::kSyncRefunds, [&refunds, &clock, threads](auto call, auto request, auto respond) {
+      wire::kSyncRefunds,
+      [&refunds, &clock, threads](const auto& call, const auto& request, const auto& respond) {
         const base::Deadline deadline = call->deadline().at_most(clock, kRefundSyncTimeoutMs);
         const auto task = [&refunds, request, respond, deadline] {
           respond(sync_refunds(refunds, request, deadline));

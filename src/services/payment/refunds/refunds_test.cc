@@ -92,6 +92,7 @@ TEST_F(RefundsTest, ConcurrentSyncsSendOneRefundAndNeverReportItAsUnmatched) {
   arm("twice");
   request("r", 500);
   std::vector<std::future<RefundState>> syncs;
+  syncs.reserve(6);
   for (int i = 0; i < 6; ++i) {
     syncs.push_back(std::async(std::launch::async, [&] {
       return refund_methods_->refunds.sync(order_.order_id, requested_, deadline()).value();

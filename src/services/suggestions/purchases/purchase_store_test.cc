@@ -80,6 +80,7 @@ class Purchases : public testing::Test {
   }
   static std::vector<std::string> reasons(const std::vector<Suggestion>& suggestions) {
     std::vector<std::string> all;
+    all.reserve(suggestions.size());
     for (const auto& one : suggestions)
       all.push_back(one.book.id + ": " + format_reason(one.reason));
     return all;
@@ -319,6 +320,7 @@ TEST_F(Purchases, CountsOnceDespiteCursorResetOrConcurrentCounters) {
     orders_->complete(TestOrders::customer(n), email(n), {"dune", "emma"});
   }
   std::vector<std::thread> counters;
+  counters.reserve(4);
   for (int i = 0; i < 4; ++i) {
     counters.emplace_back([&] {
       PurchaseStore store(TestDatabase::shared().pool());
@@ -500,7 +502,7 @@ TEST_F(Purchases, ReasonsMatchOrdersAndCatalogueForRandomHistories) {
       }
       order.id = orders_->complete(order.customer_id, order.email, order.books);
       history.orders.push_back(order);
-      if (number(5) == 0) count_all(static_cast<size_t>(1 + number(4)));
+      if (number(5) == 0) count_all(1 + static_cast<size_t>(number(4)));
     }
     count_all();
 

@@ -50,6 +50,7 @@ TEST(Demand, DecaysExponentiallyWithPurchaseAge) {
 std::vector<Purchase> any_purchases() {
   std::vector<Purchase> purchases;
   const int orders = *rc::gen::inRange(0, 25);
+  purchases.reserve(orders);
   for (int i = 0; i < orders; ++i) purchases.push_back(any_purchase(i));
   return purchases;
 }

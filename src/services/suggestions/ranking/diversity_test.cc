@@ -78,6 +78,7 @@ TEST(Diversity, PrefersDissimilarBookAtLowRelevanceWeight) {
 RC_GTEST_PROP(Diversity, RespectsAuthorAndSeriesLimits, ()) {
   std::vector<Book> books;
   const int number = *rc::gen::inRange(0, 40);
+  books.reserve(number);
   for (int i = 0; i < number; ++i) {
     books.push_back({std::to_string(i),
                      "Saga " + std::to_string(*rc::gen::inRange(0, 5)) + ", Vol. 1",
@@ -86,6 +87,7 @@ RC_GTEST_PROP(Diversity, RespectsAuthorAndSeriesLimits, ()) {
                      ""});
   }
   std::vector<Scored> candidates;
+  candidates.reserve(books.size());
   for (const Book& book : books) candidates.push_back({&book, *rc::gen::inRange(0, 100) / 100.0});
   const auto limit = *rc::gen::inRange<size_t>(1, 21);
   const DiversityConfig config;

@@ -71,6 +71,7 @@ std::vector<const BlendedCandidate*> best_other_works(const std::vector<BlendedC
                                                       const std::vector<Anchor>& anchors,
                                                       bool has_cart, size_t count) {
   std::vector<Work> anchor_works;
+  anchor_works.reserve(anchors.size());
   for (const Anchor& anchor : anchors) anchor_works.push_back(work_of(anchor.book));
   std::vector<const BlendedCandidate*> best;
   for (const BlendedCandidate& one : blended) {
@@ -133,6 +134,7 @@ std::vector<Suggestion> rank(const std::vector<Anchor>& anchors,
   const double lowest = std::min(0.0, blended.back().sum);
   const double range = pool.front()->sum - lowest;
   std::vector<Scored> scored;
+  scored.reserve(pool.size());
   for (const BlendedCandidate* one : pool)
     scored.push_back(
         {&one->evidence->candidate->book, range > 0 ? (one->sum - lowest) / range : 1});
@@ -146,6 +148,7 @@ std::vector<Suggestion> rank(const std::vector<Anchor>& anchors,
     mean_sales_part = sum / static_cast<double>(blended.size());
   }
   std::vector<Suggestion> result;
+  result.reserve(chosen.size());
   for (const size_t slot : chosen) {
     result.push_back(
         {*scored[slot].book, scored[slot].score, strongest_reason(*pool[slot], mean_sales_part)});

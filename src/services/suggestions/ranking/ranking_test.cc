@@ -22,6 +22,7 @@ Candidate candidate(const std::string& id, std::vector<std::pair<std::string, do
 
 std::vector<Anchor> cart_anchors(const std::vector<Book>& books) {
   std::vector<Anchor> anchors;
+  anchors.reserve(books.size());
   for (const Book& book : books) anchors.push_back({book, /*owned=*/false});
   return anchors;
 }
@@ -47,6 +48,7 @@ Sales sold(int64_t buyers, double weeks_ago = 0) {
 
 std::vector<std::string> ids(const std::vector<Suggestion>& suggestions) {
   std::vector<std::string> result;
+  result.reserve(suggestions.size());
   for (const Suggestion& suggestion : suggestions) result.push_back(suggestion.book.id);
   return result;
 }

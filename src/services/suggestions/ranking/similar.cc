@@ -237,6 +237,7 @@ std::vector<Suggestion> rank_similar(const Book& book, const std::vector<Candida
 void drop_unrelated(const std::vector<Anchor>& anchors, std::vector<Candidate>& candidates,
                     double unrelated_cosine) {
   std::vector<Profile> profiles;
+  profiles.reserve(anchors.size());
   for (const Anchor& anchor : anchors) profiles.emplace_back(anchor.book);
   std::vector<Candidate> kept;
   for (Candidate& candidate : candidates) {

@@ -21,6 +21,7 @@ Book titled(const std::string& title, std::vector<std::string> authors, Subjects
 // Makes every book an in-stock candidate with the same similarity to `anchor`.
 std::vector<Candidate> near_to(const Book& anchor, const std::vector<Book>& books, double cosine) {
   std::vector<Candidate> candidates;
+  candidates.reserve(books.size());
   for (const Book& book : books) candidates.push_back({book, 1, {{anchor.id, cosine}}});
   return candidates;
 }
@@ -121,6 +122,7 @@ TEST(SimilarBooks, NextVolumeComesFirstAndSetOfTheBookIsOmitted) {
               0.5),
       20, kDefaultUnrelatedCosine);
   std::vector<std::string> reasons;
+  reasons.reserve(list.size());
   for (const Suggestion& one : list)
     reasons.push_back(one.book.id + ": " + format_reason(one.reason));
   EXPECT_THAT(reasons, ElementsAre("Surge (Tides, #3): the next volume after Ebb (Tides, #2)",

@@ -241,6 +241,7 @@ std::vector<Item> Replay::item_to_item(uint32_t customer, size_t limit) {
   for (const Item owned : customers_[customer].owned)
     for (const Pairing& pair : bought_with(owned)) scores[pair.item] += pair.score;
   std::vector<Item> items;
+  items.reserve(scores.size());
   for (const auto& [item, score] : scores) items.push_back(item);
   std::ranges::stable_sort(items, std::greater(), [&](Item item) { return scores[item]; });
   return first_allowed(items, allowed_for(customer), limit);

@@ -89,6 +89,7 @@ class ReplayedShop : public testing::Test {
 
 std::vector<std::string> books_and_reasons(const std::vector<Suggestion>& suggestions) {
   std::vector<std::string> lines;
+  lines.reserve(suggestions.size());
   for (const Suggestion& one : suggestions)
     lines.push_back(one.book.id + ": " + format_reason(one.reason));
   return lines;

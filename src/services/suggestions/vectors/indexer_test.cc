@@ -157,7 +157,8 @@ class IndexerReplicasTest : public IndexerTest {
     }
   }
   // Calls `before_batch` with the number of the replica's batch, starting at 1.
-  Indexer& add_replica(Indexer::Config config = {}, std::function<void(int)> before_batch = {},
+  Indexer& add_replica(Indexer::Config config = {},
+                       const std::function<void(int)>& before_batch = {},
                        const std::string& model_revision = "model.1") {
     config.conninfo = TestDatabase::shared().conninfo();
     config.batch_size = 4;
@@ -202,6 +203,7 @@ class IndexerReplicasTest : public IndexerTest {
 TEST_F(IndexerReplicasTest, ThreeReplicasEmbedEachBookOncePerModel) {
   for (const char* model_revision : {"model.1", "model.2"}) {
     std::vector<std::future<void>> passes;
+    passes.reserve(3);
     for (int i = 0; i < 3; ++i) passes.push_back(start_replica(model_revision));
     for (const auto& pass : passes) ASSERT_TRUE(finishes(pass));
     EXPECT_EQ(model_.take_texts(), all_texts_) << model_revision;

@@ -39,7 +39,7 @@ absl::StatusOr<LoadedVectors> VectorLoader::run(
   LoadedVectors loaded;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(deadline()));
   loaded.up_to_date = status.indexed;
-  const absl::Status computed = compute(status.book_count - status.indexed, loaded, progress);
+  absl::Status computed = compute(status.book_count - status.indexed, loaded, progress);
   if (computed.ok() && status.book_count >= suggestions::VectorIndex::kVectorsMin) {
     const base::SteadyMs started_ms = clock.steady_ms();
     const suggestions::VectorIndex index(conninfo_, model_.revision(), clock);

@@ -25,7 +25,7 @@ constexpr size_t kSummaryCharactersMax = 200;
 
 // Returns the start of `text` on one line, cut at a space if the script has spaces.
 std::string page_summary(const std::string& text) {
-  const std::string line = base::clean_text(text);
+  std::string line = base::clean_text(text);
   size_t end = 0;
   for (size_t count = 0; count < kSummaryCharactersMax && end < line.size(); ++count)
     end += base::utf8::first_grapheme(std::string_view(line).substr(end)).size();
@@ -252,6 +252,7 @@ json::Value book_structured_data(const Site& site, const catalogue::Book& book,
 const shop::LegalText& select_legal_text(const std::vector<shop::LegalText>& texts,
                                          const http::Request& request) {
   std::vector<std::string> languages;
+  languages.reserve(texts.size());
   for (const shop::LegalText& text : texts) languages.push_back(text.language);
   for (const auto& wanted :
        {request.query_value("language"), http::preferred_language(request.headers, languages)}) {

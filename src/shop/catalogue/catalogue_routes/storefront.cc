@@ -103,6 +103,7 @@ class PageResponder {
  private:
   PageSettings select_settings() const {
     std::vector<std::string> languages;
+    languages.reserve(pages_.messages.size());
     for (const auto& entry : pages_.messages) languages.push_back(entry.first);
     const std::string language =
         http::preferred_language(request_.headers, languages).value_or(kDefaultPageLanguage);

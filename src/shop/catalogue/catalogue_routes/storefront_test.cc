@@ -125,6 +125,7 @@ TEST_F(StorefrontTest, MarkupInABookIsEscapedAndLongDescriptionIsCutBetweenChara
 
 TEST_F(StorefrontTest, ListsLeadToEveryBookAndSearchesAreNotIndexed) {
   std::vector<catalogue::Book> books;
+  books.reserve(30);
   for (int i = 0; i < 30; ++i) books.push_back(book("b" + std::to_string(i), "Poems", "Li Na"));
   put(books);
   const std::string first = get("/?fbclid=1").body;

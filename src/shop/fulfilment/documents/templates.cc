@@ -319,7 +319,7 @@ absl::StatusOr<std::shared_ptr<const Templates>> Templates::create(
   for (const auto& [name, content] : overrides)
     BOOKSTORE_RETURN_IF_ERROR(sources.add(name, content));
 
-  const auto templates = std::make_shared<MustacheTemplates>(std::move(sources));
+  auto templates = std::make_shared<MustacheTemplates>(std::move(sources));
   // The formats come first, because the documents' variables are rendered with them.
   BOOKSTORE_RETURN_IF_ERROR(templates->compile(example_format_variables(), used));
   BOOKSTORE_RETURN_IF_ERROR(templates->compile(example_variables(templates), used));

@@ -82,6 +82,7 @@ TEST_F(ChangeFeed, ChangeThatCommitsLateFollowsCursor) {
 TEST_F(ChangeFeed, ConsumerSeesEachChangeOnceWithConcurrentWritersAndDispatchers) {
   std::atomic<int> writers = 4;
   std::vector<std::jthread> threads;
+  threads.reserve(4);
   for (int writer = 0; writer < 4; ++writer) {
     threads.emplace_back([&] {
       for (int round = 0; round < 20; ++round) {
@@ -95,7 +96,9 @@ TEST_F(ChangeFeed, ConsumerSeesEachChangeOnceWithConcurrentWritersAndDispatchers
   FeedPage page;
   for (bool was_done = false; !was_done || page.has_more;) {
     was_done = writers == 0;
-    page = read(parse_cursor(to_text(page.cursor)).value(), 7).value();
+    const auto cursor = parse_cursor(to_text(page.cursor));
+    ASSERT_TRUE(cursor);
+    page = read(cursor, 7).value();
     seen.insert(seen.end(), page.changes.begin(), page.changes.end());
   }
   EXPECT_EQ(seen.size(), 160u);

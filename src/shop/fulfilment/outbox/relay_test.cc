@@ -23,7 +23,7 @@ class OutboxRelay : public OutboxTest {
                 {"*/*"});
     origin_ = "http://127.0.0.1:" + std::to_string(*server_.start());
   }
-  void serve(const std::string& path, http::Response response) {
+  void serve(const std::string& path, const http::Response& response) {
     router_.add("POST", path,
                 [this, response](const std::shared_ptr<http::Exchange>& exchange) {
                   ++requests_;

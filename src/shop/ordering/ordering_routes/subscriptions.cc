@@ -306,7 +306,7 @@ void SubscriptionRegistry::stream(std::shared_ptr<http::Exchange> exchange, ids:
 }
 
 // Registers the subscription before its first read, so that no later change is missed.
-void SubscriptionRegistry::begin(SubscriptionPtr subscription) {
+void SubscriptionRegistry::begin(const SubscriptionPtr& subscription) {
   bool may_wait;
   {
     const std::lock_guard lock(mutex_);

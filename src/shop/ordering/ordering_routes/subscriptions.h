@@ -61,7 +61,7 @@ class SubscriptionRegistry {
   friend class OrderSubscription;
   using SubscriptionPtr = std::shared_ptr<OrderSubscription>;
 
-  void begin(SubscriptionPtr subscription);
+  void begin(const SubscriptionPtr& subscription);
   // A subscription calls the next two from any thread, without its lock: once when it has finished,
   // and after a failed read that should be retried later.
   void on_finished(const OrderSubscription& subscription);

@@ -104,7 +104,7 @@ absl::StatusOr<AuditReport> run_audit(Shop& shop, const AuditOptions& options) {
   postgres::Pool pool({.conninfo = shop.database, .connections_max = 1}, clock);
   if (options.wait_ms > 0) {
     // After a timeout, the audit names the orders that did not finish.
-    const absl::Status idle = wait_until_idle(pool, base::Deadline::after(clock, options.wait_ms));
+    absl::Status idle = wait_until_idle(pool, base::Deadline::after(clock, options.wait_ms));
     if (!idle.ok() && !absl::IsDeadlineExceeded(idle)) return idle;
   }
   // The audit of a large shop may take minutes, so fail fast on a hung database.
@@ -129,6 +129,7 @@ std::string audit_verdict(const AuditReport& report) {
 void print_report(const AuditReport& report, const AuditOptions& options) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> rows;
+  rows.reserve(report.findings.size());
   for (const AuditFinding& finding : report.findings) {
     rows.push_back({{finding.invariant},
                     {finding.subject},
@@ -137,6 +138,7 @@ void print_report(const AuditReport& report, const AuditOptions& options) {
   }
   if (!rows.empty()) console.table({"invariant", "subject", "expected", "found"}, rows);
   std::vector<std::vector<terminal::Cell>> count_rows;
+  count_rows.reserve(report.counts.size());
   for (const auto& [name, n] : report.counts) count_rows.push_back({{name}, {std::to_string(n)}});
   console.table({"item", "count"}, count_rows);
   for (const std::string& check : report.not_checked) console.line("not checked: " + check);

@@ -489,11 +489,11 @@ TEST_F(AuditTest, OrderThatCompletesAfterProviderWasReadIsNoViolation) {
 
 TEST_F(AuditTest, UnreachableSourcesFailTheAuditWithoutFindings) {
   completed_order();
-  const absl::Status down = absl::UnavailableError("down");
+  absl::Status down = absl::UnavailableError("down");
   const auto report = audit(database_->pool(), database_->deadline(), {}, AuditMode::kIdle,
                             {.read_provider = [&](const auto&) { return down; },
                              .read_executor =
-                                 [&](auto) {
+                                 [&](const auto&) {
                                    return ExecutorFindings{"", down};
                                  }});
   ASSERT_TRUE(report.ok()) << report.status();

@@ -42,7 +42,7 @@ absl::StatusOr<std::string> export_to_path(const ExportSource& source,
   const std::filesystem::path written = direct ? path.string() : path.string() + ".partial";
   FILE* const stream = std::fopen(written.c_str(), "we");
   if (stream == nullptr) return base::file_error("create", path);
-  const auto books = export_to_stream(source, stream, path);
+  auto books = export_to_stream(source, stream, path);
   absl::Status status = books.status();
   if (status.ok() && !direct) {
     status = fsync(fileno(stream)) == 0 ? base::rename_durably(written, path)

@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/text/utf8.h"
 #include "catalogue/files/import_file.h"
@@ -175,7 +176,7 @@ void print_import_warnings(const json::Value& report, const ImportOptions& optio
   if (read && !ignored.empty() && !options.dry_run)
     errors.line(displayable(file + "ignored columns: " + absl::StrJoin(ignored, ", ")));
   for (const std::string& warning : field_texts(report, "/warnings"))
-    errors.line(displayable("WARNING: " + file + warning));
+    errors.line(displayable(absl::StrCat("WARNING: ", file, warning)));
   if (is_complete_import(report) && records_read(report) == field_number(report, "/skipped"))
     errors.line("WARNING: " + file + "contains no book for sale");
   if (field_text(report, "/read_error").empty()) return;

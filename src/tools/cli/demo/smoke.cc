@@ -175,7 +175,7 @@ absl::StatusOr<std::string> buy_one_book(ShopClient& shop, const base::Clock& cl
   const auto place = [&] { return successful_body("POST /v1/checkout", shop.checkout(body, key)); };
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value placed,
                              retry_while_unavailable(clock, deadline, place));
-  const std::string id = text_at(placed, "/id");
+  std::string id = text_at(placed, "/id");
   const auto end =
       base::Deadline::after(clock, std::max(deadline.remaining_ms(clock), kSmokeOrderTimeoutMs));
   const auto wait = [&] { return shop.wait_for_end(id, end); };

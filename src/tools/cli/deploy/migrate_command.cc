@@ -103,8 +103,7 @@ absl::StatusOr<postgres::MigrationReport> run_migrate(const Shop& shop,
   BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*lock, deadline()));
   BOOKSTORE_RETURN_IF_ERROR(platform::ensure_vector_extension(url, clock, deadline()));
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto report,
-      platform::migrate_schema(*lock, url, console, postgres::NewerSchema::kAccept));
+      auto report, platform::migrate_schema(*lock, url, console, postgres::NewerSchema::kAccept));
   for (const std::string& file : report.applied) console.line("migrated    " + file);
   // This version's privileges would revoke those that the newer version's services need.
   roles.apply_privileges = !report.newer;

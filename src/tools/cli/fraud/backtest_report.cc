@@ -118,6 +118,7 @@ json::Array rule_hits_json(const BacktestReport& report) {
   for (size_t i = 0; i < report.rule_hits.size(); ++i) {
     const fraud_detection::Rule& rule = report.subject().policy.rules.rules[i];
     std::vector<std::string> conditions;
+    conditions.reserve(rule.when.size());
     for (const auto& [feature, at_least] : rule.when)
       conditions.push_back(absl::StrCat(fraud_detection::feature_name(feature), " >= ", at_least));
     rows.push_back(with_counts(
@@ -137,6 +138,7 @@ struct ReportColumn {
 std::string report_table(const std::string& title, const json::Value& objects,
                          const std::vector<ReportColumn>& columns) {
   std::vector<std::string> header;
+  header.reserve(columns.size());
   for (const ReportColumn& column : columns) header.emplace_back(column.title);
   std::vector<std::vector<terminal::Cell>> rows;
   for (const json::Value& object : objects.as_array()) {
@@ -180,12 +182,12 @@ std::string scorer_tables(const BacktestReport& report, const json::Value& resul
 }
 
 std::string change_tables(const json::Value& result) {
-  const std::string text = report_table("Changed verdicts", result.at("changes"),
-                                        {{"from", "from"},
-                                         {"to", "to"},
-                                         {"orders", "orders"},
-                                         {"frauds", "frauds"},
-                                         {"good", "good"}});
+  std::string text = report_table("Changed verdicts", result.at("changes"),
+                                  {{"from", "from"},
+                                   {"to", "to"},
+                                   {"orders", "orders"},
+                                   {"frauds", "frauds"},
+                                   {"good", "good"}});
   if (result.at("changed_orders").as_array().empty()) return text;
   return text + report_table("Latest changed orders", result.at("changed_orders"),
                              {{"time", "ordered_at"},

@@ -106,7 +106,7 @@ absl::StatusOr<std::string> change_key_files(const KeysOptions& options, const K
   const auto file = std::filesystem::weakly_canonical(absolute(options.file()), ignored);
   BOOKSTORE_ASSIGN_OR_RETURN(const platform::Fd lock, lock_key_folder(file.parent_path()));
   BOOKSTORE_ASSIGN_OR_RETURN(keys::PlatformKey key, keys::load_platform_key_file(file));
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string description, change(key));
+  BOOKSTORE_ASSIGN_OR_RETURN(std::string description, change(key));
   if (options.fraud) {
     const crypto::Secret text(base::to_hex(crypto::random_bytes(keys::kPlatformKeySize)) + "\n");
     BOOKSTORE_RETURN_IF_ERROR(replace_key_file(options.fraud_file(), text));

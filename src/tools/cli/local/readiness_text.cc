@@ -102,6 +102,7 @@ std::vector<ProcessReadiness> query_readiness(const platform::Endpoints& endpoin
     }));
   }
   std::vector<ProcessReadiness> processes;
+  processes.reserve(pending.size());
   for (auto& process : pending) processes.push_back(process.get());
   return processes;
 }

@@ -148,6 +148,7 @@ std::vector<Row> inspect_services(std::vector<platform::ServiceView> views,
       if (std::ranges::count(views, service.name, &platform::ServiceView::name) == 0)
         views.push_back({.name = service.name, .since_ms = clock.wall_ms()});
   std::vector<Row> rows;
+  rows.reserve(views.size());
   for (const platform::ServiceView& view : views)
     rows.push_back(inspect_service(view, endpoints, clock));
   const std::string closure = closure_reason(rows);
@@ -284,6 +285,7 @@ void print_status(const std::vector<Row>& rows, const std::vector<std::string>& 
                   base::WallMs now_ms) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> cells;
+  cells.reserve(rows.size());
   for (const Row& row : rows) cells.push_back(to_cells(row, now_ms));
   console.table(
       {"service", "state", "pid", "user", "age", "restarts", "memory", "metrics", "address"},

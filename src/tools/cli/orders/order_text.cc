@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "base/text/utf8.h"
 #include "json/json.h"
@@ -98,8 +99,9 @@ std::string format_elapsed(const json::Value* from, const json::Value* until) {
   const auto moment = [](const json::Value* time) {
     auto at_ms = terminal::parse_local_time(time_of(time));
     const std::string text = text_of(time);
-    if (const size_t dot = text.find('.'); at_ms && dot != std::string::npos)
-      *at_ms += std::atoi(text.substr(dot + 1, 3).c_str());
+    const size_t dot = text.find('.');
+    if (int ms = 0; at_ms && dot != text.npos && absl::SimpleAtoi(text.substr(dot + 1, 3), &ms))
+      *at_ms += ms;
     return at_ms;
   };
   const auto from_ms = moment(from), until_ms = moment(until);

@@ -70,7 +70,7 @@ absl::Status write_snapshot(const std::string& url, const fs::path& folder,
 
 absl::StatusOr<BackupManifest> verify_backup(const fs::path& folder, bool quick,
                                              const BackupContext& context) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const BackupManifest manifest, open_backup(folder, context.stop));
+  BOOKSTORE_ASSIGN_OR_RETURN(BackupManifest manifest, open_backup(folder, context.stop));
   // A backup that `restore` would refuse must not be reported as verified.
   BOOKSTORE_RETURN_IF_ERROR(check_backup_schema(folder, manifest));
   if (quick) {
@@ -82,7 +82,7 @@ absl::StatusOr<BackupManifest> verify_backup(const fs::path& folder, bool quick,
         [&](const auto& on_table) { return programs.read(folder / kBackupArchive, on_table); }));
     return manifest;
   }
-  const absl::Status loaded =
+  absl::Status loaded =
       with_backup_database(folder, manifest, context, [](const auto&) { return absl::OkStatus(); });
   if (loaded.ok()) return manifest;
   if (absl::IsCancelled(loaded) || absl::IsDataLoss(loaded)) return loaded;
@@ -107,7 +107,7 @@ absl::StatusOr<BackupManifest> create_backup(const BackupOptions& options, const
       options.database.empty()
           ? with_platform_database(platform::StateDir(options.state), context, write)
           : write(options.database));
-  BOOKSTORE_ASSIGN_OR_RETURN(const BackupManifest manifest,
+  BOOKSTORE_ASSIGN_OR_RETURN(BackupManifest manifest,
                              verify_backup(partial, options.quick, context));
   BOOKSTORE_RETURN_IF_ERROR(base::rename_durably(partial, folder));
   return manifest;
@@ -157,8 +157,8 @@ absl::StatusOr<BackupManifest> run_backup(const BackupOptions& options,
                                           const BackupContext& context) {
   // StateDir resolves links and relative paths; parent_path() then removes a trailing slash.
   const fs::path folder = (platform::StateDir(options.folder).path() / "").parent_path();
-  const auto manifest = options.verify_only ? verify_backup(folder, options.quick, context)
-                                            : create_backup(options, folder, context);
+  auto manifest = options.verify_only ? verify_backup(folder, options.quick, context)
+                                      : create_backup(options, folder, context);
   if (!manifest.ok())
     return base::annotate(manifest.status(),
                           options.verify_only ? "verification failed" : "no backup was written");

@@ -68,7 +68,7 @@ json::Object manifest_json(const BackupManifest& manifest) {
 }
 
 absl::StatusOr<BackupManifest> parse_manifest(std::string_view text) {
-  const absl::Status damaged = absl::DataLossError("the manifest is damaged; use another backup");
+  absl::Status damaged = absl::DataLossError("the manifest is damaged; use another backup");
   const auto document = json::parse(text);
   if (!document.ok() || !document->is_object()) return damaged;
   absl::Status error;
@@ -159,7 +159,7 @@ absl::StatusOr<BackupManifest> open_backup(const std::filesystem::path& folder,
   const auto text = base::read_file(folder / kBackupManifest);
   if (!text.ok())
     return base::annotate(text.status(), "expected a folder that './bookstore backup' wrote");
-  const auto manifest = parse_manifest(*text);
+  auto manifest = parse_manifest(*text);
   if (!manifest.ok()) return base::annotate(manifest.status(), folder.string());
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string checksum, archive_checksum(folder, stop));
   if (checksum == manifest->sha256) return manifest;

@@ -126,7 +126,7 @@ TEST_F(BackupTest, ReplaceKeepsLinkedDatabaseAndClosesCheckoutIfLogsSurvive) {
   ASSERT_EQ(back_up(), "");
   fs::create_directories(root_ / "live" / "data");
   fs::create_directories(state_.path() / "executor-2");
-  std::ofstream(state_.path() / "executor-2" / "wal-0000000000000001.log");
+  std::ofstream(state_.path() / "executor-2" / "wal-0000000000000001.log").close();
   fs::create_directory_symlink(root_ / "live", state_.database());
   EXPECT_THAT(restore({.backup = backup_}), HasSubstr("already has a database"));
   ASSERT_EQ(restore({.backup = backup_, .replace = true}), "");
@@ -139,7 +139,7 @@ TEST_F(BackupTest, ReplaceMovesLogsOfAnotherShopAside) {
   ASSERT_EQ(back_up(), "");
   const fs::path member = state_.path() / "executor";
   fs::create_directories(member);
-  std::ofstream(member / "wal-0000000000000001.log");
+  std::ofstream(member / "wal-0000000000000001.log").close();
   std::ofstream(member / "identity") << "cluster=00000000000000bb-1 member=1";
   EXPECT_THAT(restore({.backup = backup_}), HasSubstr("another shop's executor logs"));
   ASSERT_EQ(restore({.backup = backup_, .replace = true}), "");

@@ -68,6 +68,7 @@ std::string explanation_of(const OrderPlan& order) {
 
 std::string plan_table(const Plan& plan) {
   std::vector<std::vector<terminal::Cell>> rows;
+  rows.reserve(plan.orders.size());
   for (const OrderPlan& order : plan.orders)
     rows.push_back(
         {{order.order_id}, {std::string(name_of(order.action))}, {explanation_of(order)}});
@@ -124,6 +125,7 @@ void print_plan(const Report& report, bool force_new) {
 void print_unresolved(const std::vector<UnresolvedOrder>& unresolved) {
   if (unresolved.empty()) return;
   std::vector<std::vector<terminal::Cell>> rows;
+  rows.reserve(unresolved.size());
   for (const auto& [order_id, lost] : unresolved) {
     rows.push_back({{order_id},
                     {lost.charged          ? "yes"
@@ -188,7 +190,7 @@ absl::Status confirm_plan(const Shop& shop, const ReconcileOptions& options) {
 absl::Status confirm_and_apply(const Shop& shop, const ReconcileOptions& options,
                                Procedure& procedure, Report& report) {
   const auto print = [&](const std::string& text) {
-    if (!shop.as_json) std::cout << text << std::endl;
+    if (!shop.as_json) std::cout << text << '\n' << std::flush;
   };
   // The database would refuse too, but only after the confirmation.
   if (const auto& survey = report.assessment.survey; survey.drill)

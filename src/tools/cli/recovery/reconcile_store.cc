@@ -406,6 +406,7 @@ absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, R
 
 absl::Status add_database_records(postgres::Pool& pool, Records& records, base::Deadline deadline) {
   std::vector<std::string_view> ids;
+  ids.reserve(records.orders.size());
   for (const auto& [id, order] : records.orders) ids.push_back(id);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, scan_orders(pool, kOrderRecords, {ids}, deadline));
   return postgres::read_each(rows,

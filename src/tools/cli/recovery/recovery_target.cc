@@ -62,7 +62,7 @@ bool has_replayed_segment(uint64_t end_lsn, uint64_t segment) {
 }
 
 std::string explain_recovery_failure(std::string_view log) {
-  const std::string fatal = rest_of_log_line(log, "FATAL:  ");
+  std::string fatal = rest_of_log_line(log, "FATAL:  ");
   if (!fatal.starts_with("recovery ended before configured recovery target")) return fatal;
   const auto last_ms =
       parse_recovery_time(rest_of_log_line(log, "last completed transaction was at log time "));

@@ -50,7 +50,7 @@ class RepositoryRecovery {
   absl::Status run(const platform::StateDir& scratch,
                    const std::function<absl::Status(RecoveredShop)>& work) {
     bool recovered = false;
-    const absl::Status status = platform::with_embedded_postgres(
+    absl::Status status = platform::with_embedded_postgres(
         scratch, {.create_data = std::bind_front(&RepositoryRecovery::create_data, this)},
         context_.stop,
         [&](const platform::EmbeddedPostgres& server) -> absl::Status {
@@ -257,7 +257,7 @@ platform::SettingChanges packaged_shop_options(const platform::SavedFiles& files
           absl::StrSplit(line, absl::MaxSplits('=', 1));
       auto& [name, value] = assignment;
       name = absl::StrReplaceAll(absl::AsciiStrToLower(name), {{"_", "-"}});
-      if (name == "sandbox-database") name = "payment." + name;
+      if (name == "sandbox-database") name = "payment.sandbox-database";
       if (value.starts_with('\'') || value.starts_with('"'))
         value = value.substr(1, value.size() - 2);
       absl::StrReplaceAll({{"/etc/bookstore", (folder / "etc").string()}}, &value);

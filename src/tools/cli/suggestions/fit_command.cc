@@ -124,7 +124,7 @@ Outcome fit_weights(Shop& shop, const FitArguments& arguments) {
     const absl::Status status =
         suggestions::store_weights(*pool, study.fitted, "fit", shop.deadline());
     record_command(pool->conninfo(), "weights.fit", "", status.ok());
-    BOOKSTORE_RETURN_IF_ERROR(status);
+    if (!status.ok()) return status;
   }
   terminal::Console console(stdout);
   if (shop.as_json) {

@@ -188,6 +188,7 @@ void print_study(const StudyInput& input, const suggestions::Study& study) {
   console.line(absl::StrFormat("Fitted on %d returning customers and tested on %d.\n",
                                study.validation_queries, study.test_queries));
   std::vector<std::vector<terminal::Cell>> rows;
+  rows.reserve(suggestions::kFeatures);
   for (size_t i = 0; i < suggestions::kFeatures; ++i) {
     rows.push_back({{std::string(suggestions::kFeatureInfo[i].name)},
                     {absl::StrFormat("%+.2f", study.current[i])},

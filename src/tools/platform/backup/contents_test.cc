@@ -12,6 +12,7 @@ BackupObservation observe_wal(const std::vector<std::string>& names) {
   const BaseBackup backup{
       .started_ms = 100, .finished_ms = 200, .first = {1, 0xFE}, .last = {1, 0xFE}};
   std::vector<WalFile> files;
+  files.reserve(names.size());
   for (const std::string& name : names) files.push_back({name, 9'000});
   return {.backup = backup,
           .has_files = true,

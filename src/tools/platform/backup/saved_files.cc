@@ -125,7 +125,7 @@ std::string list_permissions(const SavedFiles& files, const fs::path& folder) {
 fs::path saved_path(const std::string& option, const std::vector<std::string>& values) {
   const configuration::TableOption* const row = find_setting(option);
   if (row == nullptr || !row->type.is_path() || values.empty()) return {};
-  const fs::path folder = fs::path("settings") / option;
+  fs::path folder = fs::path("settings") / option;
   if (row->type.kind == process::OptionType::Kind::kFolder) return folder;
   return folder / fs::path(values.front()).filename();
 }
@@ -144,8 +144,8 @@ absl::Status install_saved_file(const fs::path& name, const std::string& text, f
     return absl::DataLossError("the backup names a file outside the state folder");
   std::error_code ignored;  // write_file() reports a missing folder
   for (const fs::path& part : name.parent_path()) {
-    if (fs::create_directory(folder /= part, ignored))
-      fs::permissions(folder, fs::perms(0755), ignored);
+    folder /= part;
+    if (fs::create_directory(folder, ignored)) fs::permissions(folder, fs::perms(0755), ignored);
   }
   BOOKSTORE_RETURN_IF_ERROR(base::write_file(folder / name.filename(), text, {.mode = 0600}));
   if (is_public_setting(name)) fs::permissions(folder / name.filename(), fs::perms(0644), ignored);

@@ -70,7 +70,7 @@ absl::Status create_or_check_repository(const RepositoryOptions& options, const 
     fs::remove_all(trial, ignored);
   };
   BOOKSTORE_ASSIGN_OR_RETURN(const auto repository, Repository::configure(options, server, trial));
-  const absl::Status found = own_repository_info(repository, cancelled).status();
+  absl::Status found = own_repository_info(repository, cancelled).status();
   if (!absl::IsNotFound(found)) return found;
   return repository.run({"stanza-create", "--no-online"}, kCreateRepositoryTimeoutMs, cancelled)
       .status();
@@ -166,7 +166,7 @@ absl::StatusOr<Repository> set_up_repository(const Settings& settings, const Loc
   const std::string identity = base::to_hex(crypto::hmac_sha256(options.passphrase, system_id));
   if (!in_use || used[kUsedIdentity] != identity) {
     console.line("checking the backup repository " + options.location);
-    const absl::Status usable = create_or_check_repository(options, server, cancelled);
+    absl::Status usable = create_or_check_repository(options, server, cancelled);
     if (absl::IsCancelled(usable)) return usable;
     if (!usable.ok()) return with_repository_advice(usable, options, server);
     console.line("IMPORTANT: a restore needs the passphrase in " +

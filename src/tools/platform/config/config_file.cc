@@ -73,6 +73,7 @@ std::string toml_line(const std::string& name, const std::vector<std::string>& v
   const bool list =
       values.size() != 1 || (option && option->type.kind == process::OptionType::Kind::kList);
   std::vector<std::string> items;
+  items.reserve(values.size());
   for (const std::string& value : values) items.push_back(toml_scalar(value));
   return absl::StrCat(name.substr(name.find('.') + 1), " = ", list ? "[" : "",
                       absl::StrJoin(items, ", "), list ? "]" : "");
@@ -126,7 +127,7 @@ std::string new_config(const Settings& settings) {
 
 // Returns the text of the file, or that of a new one if it does not exist.
 absl::StatusOr<std::string> config_text(const StateDir& state) {
-  const auto text = base::read_file(state.config_file(), kConfigBytesMax);
+  auto text = base::read_file(state.config_file(), kConfigBytesMax);
   if (text.ok() && text->empty())
     return absl::DataLossError(state.config_file().string() +
                                " is empty; restore it, or delete it to return to the defaults");

@@ -114,7 +114,8 @@ void forward_settings(const Settings& settings, const std::string& role, Subproc
   const bool uses_stripe = options_of_up(settings).text("payment-provider") == "stripe";
   for (const TableOption& option : configuration::option_table()) {
     const std::string name = option.name;
-    const auto setting = settings.find(option.belongs_to(kUp) ? name : role + "." + name);
+    const auto setting =
+        settings.find(option.belongs_to(kUp) ? name : absl::StrCat(role, ".", name));
     if (!option.belongs_to(service) || setting == settings.end()) continue;
     // The options stay stored while the shop uses the sandbox, with which the services reject them.
     if (name.starts_with("stripe-") && !uses_stripe) continue;
@@ -125,7 +126,7 @@ void forward_settings(const Settings& settings, const std::string& role, Subproc
       // The service has another working directory. Isolation may replace this separate argument.
       child.argv.insert(child.argv.end(), {"--" + name, std::filesystem::absolute(value).string()});
     } else {
-      child.argv.push_back("--" + name + "=" + value);
+      child.argv.push_back(absl::StrCat("--", name, "=", value));
     }
   }
 }

@@ -71,7 +71,7 @@ Fd connect_to(uint16_t port) {
 
 // Returns the next byte received within `wait_ms`, or 0 if none arrives.
 char read_byte(const Fd& caller, int wait_ms) {
-  const timeval wait{wait_ms / 1000, (wait_ms % 1000) * 1000};
+  const timeval wait{wait_ms / 1000, (wait_ms % 1000) * 1000L};
   setsockopt(caller.get(), SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
   char byte = 0;
   return read(caller.get(), &byte, 1) == 1 ? byte : '\0';

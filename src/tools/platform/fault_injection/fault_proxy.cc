@@ -172,7 +172,8 @@ void FaultProxy::serve_connection(Fd caller, const std::string& service,
   const SocketAddress address(backend);
   Fd backend_socket = stream_socket(address);
   // If the service is down, close the caller's connection immediately.
-  if (::connect(backend_socket.get(), address.get(), address.size) != 0) return;
+  if (backend_socket.get() < 0 || ::connect(backend_socket.get(), address.get(), address.size) != 0)
+    return;
   set_no_delay(caller.get());
   set_no_delay(backend_socket.get());
   const std::string from = front.port == 0 ? "" : resolve_caller_(ntohs(peer.sin_port), front.port);

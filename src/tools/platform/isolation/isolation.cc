@@ -450,7 +450,7 @@ absl::Status Isolation::make_reachable(const User& user, std::string& path,
     return base::annotate(check_as(user, [&] { return check_readable(candidate); }),
                           "the user " + user.name);
   };
-  const absl::Status direct = check(original);
+  absl::Status direct = check(original);
   if (direct.ok() || absl::IsNotFound(direct)) return absl::OkStatus();
   const bool in_state = path.starts_with(state_.path().string() + "/");
   std::vector<fs::path> starts = {in_state ? state_.path() : original.parent_path()};

@@ -35,7 +35,7 @@ uint64_t loopback_socket_inode(uint16_t from, uint16_t to) {
   } response{};
   const Fd kernel(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
   // The kernel queues its response before send() returns.
-  if (send(kernel.get(), &request, sizeof request, 0) < 0 ||
+  if (kernel.get() < 0 || send(kernel.get(), &request, sizeof request, 0) < 0 ||
       recv(kernel.get(), &response, sizeof response, MSG_DONTWAIT) < 0)
     return 0;
   return response.header.nlmsg_type == SOCK_DIAG_BY_FAMILY ? response.body.idiag_inode : 0;

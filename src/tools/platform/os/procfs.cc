@@ -160,6 +160,7 @@ std::vector<uint64_t> socket_inodes_of(pid_t pid) {
   if (folder == nullptr) return inodes;
   while (const dirent* entry = readdir(folder)) {
     std::array<char, 32> target{};
+    // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() cannot fail on Linux.
     if (readlinkat(dirfd(folder), entry->d_name, target.data(), target.size() - 1) > 0 &&
         std::string_view(target.data()).starts_with(kPrefix))
       inodes.push_back(std::strtoull(target.data() + kPrefix.size(), nullptr, 10));

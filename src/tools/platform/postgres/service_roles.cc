@@ -218,7 +218,7 @@ absl::StatusOr<ServiceDatabases> apply_service_roles(const std::string& administ
   BOOKSTORE_RETURN_IF_ERROR(
       inspect_service_roles(*connection, administrator, settings.passwords, report, deadline));
   if (!report.errors.empty()) return absl::PermissionDeniedError(report.errors.front());
-  const auto roles = create_roles(*connection, administrator, settings, deadline);
+  auto roles = create_roles(*connection, administrator, settings, deadline);
   if (!roles.ok()) return base::annotate(roles.status(), "cannot create the services' roles");
   return roles;
 }
@@ -231,7 +231,7 @@ absl::StatusOr<ServiceDatabases> ensure_service_roles(const StateDir& state,
   RoleSettings settings;
   for (const std::string_view service : kServicesWithRole)
     settings.passwords[std::string(service)] = role_password(stored, service);
-  BOOKSTORE_ASSIGN_OR_RETURN(const ServiceDatabases roles,
+  BOOKSTORE_ASSIGN_OR_RETURN(ServiceDatabases roles,
                              apply_service_roles(administrator, settings, clock, deadline));
   json::Object file;
   for (const auto& [service, role] : roles) file[service] = role;

@@ -6,7 +6,7 @@
 namespace bookstore::platform {
 
 absl::StatusOr<Address> parse_address(const std::string& url) {
-  const auto invalid = absl::InvalidArgumentError(
+  auto invalid = absl::InvalidArgumentError(
       "'" + url + "' is not a valid address; expected a form like http://127.0.0.1:8080");
   std::string_view rest = url;
   if (rest.starts_with("http://")) rest.remove_prefix(7);

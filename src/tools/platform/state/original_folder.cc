@@ -30,7 +30,7 @@ std::optional<std::filesystem::path> original_path(const StateDir& state, const 
   if (recorded == expected_location(state)) return std::nullopt;
   if (!recorded.empty()) return recorded.substr(0, recorded.find('\n'));
   // The location file is lost, or a crash has left it empty.
-  const std::filesystem::path folder = std::filesystem::path(last.key_file).parent_path();
+  std::filesystem::path folder = std::filesystem::path(last.key_file).parent_path();
   if (folder.empty() || folder == state.path()) return std::nullopt;
   return folder;
 }

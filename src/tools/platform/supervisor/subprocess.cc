@@ -204,7 +204,7 @@ absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec) {
   }
   Subprocess child{.pid = pid, .pidfd = open_pidfd(pid), .output = std::move(output.read)};
   if (!child.pidfd.open()) {
-    const absl::Status status = system_error("pidfd_open (Linux 5.3 or later)");
+    absl::Status status = system_error("pidfd_open (Linux 5.3 or later)");
     kill(pid, SIGKILL);
     waitpid(pid, nullptr, 0);
     return status;
@@ -279,9 +279,11 @@ absl::StatusOr<Daemon> Daemon::daemonize(StopSignal& stop) {
 void Daemon::report_ready(const std::filesystem::path& log) {
   const Fd null(open("/dev/null", O_RDONLY | O_CLOEXEC));
   const Fd file(open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640));
-  dup2(null.get(), STDIN_FILENO);
-  dup2(file.get(), STDOUT_FILENO);
-  dup2(file.get(), STDERR_FILENO);
+  if (null.get() >= 0) dup2(null.get(), STDIN_FILENO);
+  if (file.get() >= 0) {
+    dup2(file.get(), STDOUT_FILENO);
+    dup2(file.get(), STDERR_FILENO);
+  }
   [[maybe_unused]] const ssize_t written = write(report_.get(), "r", 1);
   report_.close();
 }

@@ -300,6 +300,7 @@ ServiceView Supervisor::view(const Service& service) const {
 
 std::vector<ServiceView> Supervisor::views() const {
   std::vector<ServiceView> views;
+  views.reserve(services_.size());
   for (const auto& [name, service] : services_) views.push_back(view(service));
   return views;
 }

@@ -19,6 +19,9 @@ theme:
   palette: {primary: black}
   features: [navigation.tabs, navigation.footer, toc.integrate, content.code.copy, search.highlight]
 
+plugins:
+  - search: {separator: '[\s\-,:;()"/]+'}
+
 markdown_extensions:
   - toc: {permalink: true}
   - pymdownx.superfences:

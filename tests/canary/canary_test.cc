@@ -73,8 +73,8 @@ class Canary : public RunningPlatform {
     return replaced(cli::checkout_body(buyer, {book.id, quantity}), R"("cvc":"123")",
                     absl::StrCat(R"("cvc":")", kCode, "\""));
   }
-  http::Response send(const std::string& method, const std::string& target,
-                      const http::Headers& headers, const std::string& text) {
+  http::Response send(const std::string& method, const std::string& target, http::Headers headers,
+                      const std::string& text) {
     http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
     if (!text.empty() && !headers.has("Content-Type"))
       headers.add("Content-Type", "application/json");

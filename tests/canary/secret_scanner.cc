@@ -1,5 +1,6 @@
 #include "secret_scanner.h"
 
+#include <algorithm>
 #include <bitset>
 #include <cstdio>
 #include <cstring>
@@ -55,9 +56,9 @@ std::string to_bcd(const std::string& digits) {
 constexpr int kPrefixHashBits = 18;
 
 // Hashes the four bytes at `bytes` (Knuth's multiplicative hash). Every encoding is longer.
-uint32_t prefix_hash(const char* bytes) {
+uint32_t prefix_hash(std::string_view bytes) {
   uint32_t prefix = 0;
-  std::memcpy(&prefix, bytes, sizeof prefix);
+  std::memcpy(&prefix, bytes.data(), std::min(bytes.size(), sizeof prefix));
   return prefix * 2'654'435'761u >> (32 - kPrefixHashBits);
 }
 
@@ -91,17 +92,18 @@ std::vector<std::string> SecretScanner::find(std::string_view bytes) const {
   std::unordered_multimap<uint32_t, const Encoding*> by_prefix;
   std::bitset<size_t{1} << kPrefixHashBits> may_match;
   for (const Encoding& encoding : encodings_) {
-    by_prefix.emplace(prefix_hash(encoding.bytes.data()), &encoding);
-    may_match.set(prefix_hash(encoding.bytes.data()));
+    by_prefix.emplace(prefix_hash(encoding.bytes), &encoding);
+    may_match.set(prefix_hash(encoding.bytes));
   }
   std::set<const Encoding*> matches;
   for (; bytes.size() >= sizeof(uint32_t); bytes.remove_prefix(1)) {
-    const uint32_t hash = prefix_hash(bytes.data());
+    const uint32_t hash = prefix_hash(bytes);
     if (!may_match[hash]) continue;
     for (auto [at, end] = by_prefix.equal_range(hash); at != end; ++at)
       if (bytes.starts_with(at->second->bytes)) matches.insert(at->second);
   }
   std::vector<std::string> found;
+  found.reserve(matches.size());
   for (const Encoding* encoding : matches) found.push_back(encoding->name);
   return found;
 }

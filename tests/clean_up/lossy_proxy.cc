@@ -75,7 +75,7 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
       auto call = make_upstream_call();
       proxy_.stub_.UnaryCall(
           &call->context, context_->method(), grpc::StubOptions(), &call->request, &call->reply,
-          [this, call](grpc::Status status) { on_upstream_done(*call, status); });
+          [this, call](const grpc::Status& status) { on_upstream_done(*call, status); });
     }
     void OnDone() override { delete this; }
 
@@ -99,7 +99,7 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
         auto duplicate = make_upstream_call();
         proxy_.stub_.UnaryCall(&duplicate->context, context_->method(), grpc::StubOptions(),
                                &duplicate->request, &duplicate->reply,
-                               [duplicate](grpc::Status) {});
+                               [duplicate](const grpc::Status&) {});
       }
       if (drop_reply_) {
         ++proxy_.dropped_;

@@ -130,7 +130,7 @@ int orchestrate(const Options& options) {
     lock.unlock();
     runner.run(make_request(number),
                {absl::StrCat(options.orchestrate, "-", getpid(), "-", number), "", "203.0.113.9"},
-               [&](checkout::Response) {
+               [&](const checkout::Response&) {
                  const std::lock_guard done(mutex);
                  --in_flight;
                  ended.notify_all();

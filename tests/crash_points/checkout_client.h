@@ -27,7 +27,7 @@ class CheckoutClient {
   absl::StatusOr<http::Response> buy(base::Deadline deadline,
                                      const std::function<void(const std::string&)>& on_retry);
   // Replaces the request body for later attempts. The key stays the same.
-  void correct(const std::string& body) { body_ = std::move(body); }
+  void correct(std::string body) { body_ = std::move(body); }
   // Polls the order until it ends and returns its state and reason, e.g. "failed card_declined".
   // Calls `on_retry` with the state after every earlier poll. Returns DeadlineExceeded on timeout.
   absl::StatusOr<std::string> wait_for_end(const std::string& order_id, base::Deadline deadline,

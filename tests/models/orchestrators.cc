@@ -97,7 +97,7 @@ void Orchestrators::client_transitions(const State& state, int number,
     const bool has_response = state.client_response[at] != Response::kNone;
     const bool rejected =
         has_response &&
-        is_unsuccessful(state.rows[static_cast<size_t>(state.client_response_order[at])]);
+        is_unsuccessful(state.rows[static_cast<uint8_t>(state.client_response_order[at])]);
     if (has_response && !(rejected && scope_.corrections)) continue;
     const int8_t forms = scope_.corrections ? 2 : 1;
     for (int8_t form = 0; form < forms; ++form) {
@@ -321,7 +321,7 @@ void Orchestrators::respond(State& state, Worker& worker, Response response) con
       state.violated = "a response was sent before it was durable";
     }
     if (state.client_response[key] != Response::kNone &&
-        !is_unsuccessful(state.rows[static_cast<size_t>(state.client_response_order[key])]) &&
+        !is_unsuccessful(state.rows[static_cast<uint8_t>(state.client_response_order[key])]) &&
         (state.client_response[key] != response ||
          state.client_response_order[key] != worker.order)) {
       state.violated = "two different final responses for one key";

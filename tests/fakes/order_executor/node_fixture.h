@@ -165,7 +165,7 @@ class NodeTest : public testing::Test {
 
   Node::AdminResult abort(const std::string& id) { return call_admin(&Node::abort, id); }
   Node::AdminResult retry(const std::string& id) { return call_admin(&Node::retry, id); }
-  Node::AdminResult call_admin(void (Node::*method)(ids::OrderId, Node::AdminDone),
+  Node::AdminResult call_admin(void (Node::*method)(ids::OrderId, const Node::AdminDone&),
                                const std::string& id) {
     auto promise = std::make_shared<std::promise<Node::AdminResult>>();
     auto future = promise->get_future();

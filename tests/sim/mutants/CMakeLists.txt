@@ -44,6 +44,9 @@ target_link_libraries(raft_sim_mutants PRIVATE base causality cluster_record_cor
   crash ids money validation)
 set_target_properties(raft_sim_mutants PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin"
                       EXPORT_COMPILE_COMMANDS OFF)
+# Never built: it gives clangd and clang-tidy a command for the only source that no other target has.
+add_library(raft_sim_mutants_main OBJECT EXCLUDE_FROM_ALL main.cc)
+target_link_libraries(raft_sim_mutants_main PRIVATE raft_sim)
 
 # Fails in the fast suite when a source line that a mutant replaces has changed.
 bookstore_command_test(NAME raft_sim_mutants_table LABELS fast COMMAND ${mutate})

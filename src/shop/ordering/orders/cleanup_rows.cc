@@ -45,7 +45,7 @@ absl::StatusOr<std::vector<CleanupClaim>> claim_cleanup(postgres::Pool& pool, si
 
 absl::StatusOr<std::vector<std::string>> write_cleanup(postgres::Pool& pool,
                                                        std::span<const CleanupStep> steps,
-                                                       std::vector<HistoryRow> histories,
+                                                       const std::vector<HistoryRow>& histories,
                                                        base::Deadline deadline) {
   std::vector<std::string> ids;
   std::vector<int64_t> tries, retry_ms;

@@ -48,7 +48,7 @@ struct CleanupStep {
 // `histories`, in one durable transaction. Returns the order ids of those claims.
 absl::StatusOr<std::vector<std::string>> write_cleanup(postgres::Pool& pool,
                                                        std::span<const CleanupStep> steps,
-                                                       std::vector<HistoryRow> histories,
+                                                       const std::vector<HistoryRow>& histories,
                                                        base::Deadline deadline);
 
 // Removes orders from the queue after every checker has cleared them.

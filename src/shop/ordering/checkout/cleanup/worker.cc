@@ -227,8 +227,8 @@ class CleanupBatch {
     }
     if (steps.empty()) return true;
     BOOKSTORE_CRASH_BEFORE(kFinalClock);
-    const auto owned_ids =
-        orders::write_cleanup(context_.services.pool, steps, std::move(histories_), deadline());
+    const auto owned_ids = orders::write_cleanup(context_.services.pool, steps,
+                                                 std::exchange(histories_, {}), deadline());
     if (!owned_ids.ok()) {
       log_failure(owned_ids.status());
       return false;

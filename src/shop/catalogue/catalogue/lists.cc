@@ -104,11 +104,11 @@ std::string page_sql(const BrowseRequest& request, bool has_last_book, bool few_
   return books_in_order_sql("SELECT * FROM (" + parts + ") parts LIMIT $1 OFFSET $2");
 }
 
-// $1: limit.
+// $1: limit. The offers of one ISBN can tie, and then the new one comes first.
 std::string highlight_sql(Highlight kind) {
   const auto ids = [](const char* books, const std::string& condition, const char* order) {
     return absl::StrCat("(SELECT book_id FROM ", books, " WHERE ", condition, " FILTERS ORDER BY ",
-                        order, " LIMIT $1)");
+                        order, ", condition <> 'new', price_minor, book_id LIMIT $1)");
   };
   const std::string allowed = "book_id NOT IN (SELECT book_id FROM catalogue.suggestion_exclusion)";
   if (kind == Highlight::kPicks)

@@ -166,7 +166,7 @@ def test_commands_work_on_chosen_listen_address_and_metrics_stay_on_loopback(pla
     assert accepts(own, platform.port) and accepts("127.0.0.1", platform.port) == (address != "own")
 
     status = platform.json("status")
-    assert status["ready"] and status["metrics"] in output
+    assert status["ready"] and status["metrics"] in platform.run("status")
     metrics_port = urllib.parse.urlsplit(status["metrics"]).port
     assert metrics_port != platform.port + 1000 and not accepts(own, metrics_port)
     for command in (["demo"], ["orders", "list"], ["cluster", "why"], ["audit"]):

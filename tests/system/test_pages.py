@@ -14,7 +14,8 @@ def pytest_generate_tests(metafunc):
     metafunc.parametrize("file", files)
 
 
-@pytest.fixture(scope="module")
+# All the files together would sell out the sample books. The few of a slice share a shop, to save time.
+@pytest.fixture(scope=lambda fixture_name, config: "module" if config.getoption("slice") else "function")
 def shop():
     for platform in temporary_platform():
         platform.up("--fault-injection")

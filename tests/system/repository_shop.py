@@ -33,6 +33,13 @@ def has_exited(pid):
         return True
 
 
+def kill_all(processes):
+    for pid in reversed(processes):
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+    wait_for(lambda: all(map(has_exited, processes)), "the processes to exit")
+
+
 class RepositoryShop(SupervisedShop):
     """The repository and the passphrase are outside the state folder. Pass them to up()."""
 
@@ -53,10 +60,7 @@ class RepositoryShop(SupervisedShop):
         """Kills every process and deletes the state folder."""
         processes = freeze_tree(int((self.state / "lock").read_text()))
         self.destroyed_at = time.monotonic()
-        for pid in reversed(processes):
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
-        wait_for(lambda: all(map(has_exited, processes)), "the processes to exit")
+        kill_all(processes)
         shutil.rmtree(self.state)
 
     def restore(self, *options, exits=(0,)):

@@ -32,7 +32,8 @@ def request(platform, method, path, body=None, headers=None, token=None, client=
         headers.setdefault("Content-Type", "application/json")
     connection = http.client.HTTPConnection("127.0.0.1", platform.port, timeout=timeout_seconds)
     try:
-        connection.request(method, path, body if body is None or isinstance(body, str) else json.dumps(body), headers)
+        is_encoded = body is None or isinstance(body, (str, bytes))
+        connection.request(method, path, body if is_encoded else json.dumps(body), headers)
         response = connection.getresponse()
         return Response(response.status, response.headers, response.read().decode(errors="replace"))
     finally:

@@ -13,6 +13,7 @@ from conftest import ROOT
 from fault_proxy import FaultProxy
 from fulfilment.fulfilment_client import Order, add_book, admin, buy, call, expect, place, running_shop
 from fulfilment.mail_server import Mailpit
+from interrupted_write import crash_after_write
 from security.shop_client import request, sql, wait_for
 from stripe_doubles import seahaven
 from stripe_shop import StripeShop
@@ -57,11 +58,18 @@ def live(tmp_path_factory):
         stock_after_refusal = stock_of(platform, "own")
         expect(200, unfinished.as_buyer("POST", "/cancel"))
         wait_for(lambda: not sql(platform, "SELECT 1 FROM payment.participant WHERE unfinished").strip(), "the release")
-        platform.run("down")
-        output = platform.up(*options, *mailpit.shop_options, "--public-url", platform.url)
+
+        def go_live():
+            platform.run("down")
+            return platform.up(*options, *mailpit.shop_options, "--public-url", platform.url)
+
+        crash_after_write(platform, "inventory.stock", go_live)
+        after_crash = stock_of(platform, "own"), sql(platform, "SELECT count(*) FROM orders.orders WHERE hidden")
+        output = go_live()
         yield types.SimpleNamespace(
             platform=platform, shop=StripeShop(platform, proxy), mailpit=mailpit, settings=folder / "shop.toml",
-            trial=trial, unfinished=unfinished, refusal=refusal, stock_after_refusal=stock_after_refusal, output=output)
+            trial=trial, unfinished=unfinished, refusal=refusal, stock_after_refusal=stock_after_refusal, output=output,
+            after_crash=after_crash)
         proxy.shutdown()
 
 
@@ -95,6 +103,10 @@ def test_first_live_start_names_all_causes_and_changes_nothing(live):
     for cause in "--shop-name", "--public-url", "--smtp-url", live.unfinished.id:
         assert cause in live.refusal.stdout + live.refusal.stderr
     assert live.stock_after_refusal == "49 3"
+
+
+def test_crash_while_hiding_trial_orders_changes_nothing(live):
+    assert live.after_crash == ("49 3", "0")
 
 
 def test_trial_orders_are_hidden_and_commit_no_stock(live):

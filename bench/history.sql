@@ -72,6 +72,9 @@ pg_temp.ulid(now() - age) AS ulid
 ORDER BY n;
 ANALYZE clone;
 
+-- The running shop would close its checkout if it saw the provider's rows before those of its own ledger.
+BEGIN;
+
 -- The real orders are the newest, so their changes and messages must follow those of the clones.
 UPDATE orders.change SET position = position + :orders + (SELECT max(position) FROM orders.change);
 
@@ -101,6 +104,8 @@ stock AS (
 UPDATE inventory.adjustment a SET change = change + sold.copies FROM sold
 WHERE a.book_id = sold.book_id
   AND adjustment_id = (SELECT min(adjustment_id) FROM inventory.adjustment WHERE book_id = sold.book_id);
+
+COMMIT;
 
 -- Otherwise autovacuum would read the new rows during the next measurement.
 SELECT format('VACUUM (ANALYZE) %s', name)

@@ -142,11 +142,11 @@ ADMIN_PATHS = [
     "orders", "orders?cursor={order}", "orders?from={day}&to={day}", "orders?state=failed&to={day}",
     *(f"orders?state={state}" for state in STATES),
     *(f"orders?fulfilment={status}" for status in ("unshipped", "partly_shipped", "shipped", "canceled")),
-    "orders?q=nomatch", "orders?q={order}", "orders?q={email}",
+    "orders?q=nomatch", "orders?q={order}", "orders?q={number}", "orders?q={email}",
     "orders/{order}", "orders/{order}/fulfilment", "orders/{order}/timeline",
     "tasks", "packing", "packing?cursor={order}", "sales/export?from={day}&to={day}", "changes",
     "messages", "messages?status=failed", "messages?channel=webhook", "messages?order_id={order}",
-    "webhooks", "vouchers", "fraud/labels", "fraud/lists", "fraud/models", "audit-log",
+    "webhooks", "vouchers", "fraud/labels", "fraud/lists", "fraud/models", "audit-log", "sales/summary",
 ]
 
 
@@ -156,7 +156,7 @@ def test_console_request_reads_few_rows(old_shop, path):
     day = datetime.date.today() - datetime.timedelta(days=500)
     order, email = sql(old_shop, "SELECT order_id, customer_email FROM orders.orders ORDER BY 1 OFFSET 1000 LIMIT 1").split("|")
     with bounded_reads(old_shop):
-        get(old_shop, f"{old_shop.url}/admin/v1/" + path.format(day=day, order=order, email=email))
+        get(old_shop, f"{old_shop.url}/admin/v1/" + path.format(day=day, order=order, number=order[-8:], email=email))
 
 
 @pytest.mark.long

@@ -11,6 +11,9 @@ function(suite_test)
   if(NOT presets MATCHES "\"name\": \"${ARG_SUITE}\"")
     message(FATAL_ERROR "The suite ${ARG_SUITE} needs a test preset in CMakePresets.json")
   endif()
+  if("python3-pytest" IN_LIST ARG_PACKAGES)
+    list(APPEND ARG_PACKAGES python3-jsonschema)  # The scenarios' HTTP client imports it.
+  endif()
   set(options BUILDS ${ARG_BUILDS} PACKAGES ${ARG_PACKAGES})
   if(ARG_SERIAL)
     list(APPEND options SERIAL)
@@ -69,7 +72,7 @@ foreach(suite IN ITEMS chaos cluster)
 endforeach()
 suite_test(NAME slow_host SUITE slow-host BUILDS apps chaos_slow_disk PACKAGES python3-pytest SERIAL
   COMMAND ${pytest} -rA tests/system/test_slow_host.py)
-bookstore_command_test(NAME soak LABELS soak BUILDS apps PACKAGES python3-pytest SERIAL TIMEOUT 4800
+bookstore_command_test(NAME soak LABELS soak BUILDS apps PACKAGES python3-pytest python3-jsonschema SERIAL TIMEOUT 4800
   COMMAND ${pytest} -s --tb=short tests/system/soak)
 suite_test(NAME order_cost SUITE cost BUILDS apps bookstore_bench PACKAGES python3-pytest SERIAL
   COMMAND ${pytest} tests/system/test_order_cost.py SLICE --slice)

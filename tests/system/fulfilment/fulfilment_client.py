@@ -5,6 +5,7 @@ import time
 import uuid
 
 from conftest import temporary_platform
+from fulfilment.openapi_check import check_response
 from security.shop_client import admin_token, checkout_body, request, wait_for
 
 TIMEOUT_SECONDS = 300  # Only a failing test waits this long.
@@ -19,10 +20,11 @@ def running_shop(*options):
 
 
 def call(platform, method, path, body=None, token=None, key=None, client=None):
-    """Sends a request, and repeats it while its error is retryable."""
+    """Sends a request, repeats it while its error is retryable, and validates the response."""
     def attempt():
         response = request(platform, method, path, body, {"Idempotency-Key": key} if key else {}, token, client)
         if response.status < 400 or not response.json.get("retryable"):
+            check_response(platform, method, path, response)
             return response
         time.sleep(int(response.headers["Retry-After"] or 1))
     return wait_for(attempt, f"a response to {method} {path}", TIMEOUT_SECONDS)

@@ -173,6 +173,8 @@ def test_owner_gets_mail_for_sale_shortfall_withdrawal_and_unmatched_refund(live
     live.shop.stripe.post("/v1/refunds", {"payment_intent": purchase.intent()["id"], "amount": 100})
     sql(live.platform, f"SELECT orders.request_refund_sync('{order.id}')")
     wait_for_notice(live, "Refund to book", order)
+    assert "refund.unmatched" in [change["type"] for change in expect(200, admin(live.platform, "GET", "/changes"))["items"]]
+    assert expect(200, admin(live.platform, "GET", "/tasks"))["items"]
 
 
 def test_new_settings_stop_mail_for_paid_orders_and_leave_old_receipts(live):

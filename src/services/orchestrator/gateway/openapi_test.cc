@@ -303,7 +303,8 @@ TEST(OpenApi, BookAndSuggestionMatchSchemas) {
   json::Object whole = catalogue_routes::book_json(book, 1);
   json::Object suggestion = catalogue_routes::suggestion_json({});
   // Added by the routes.
-  suggestion["book"] = whole["other_offers"] = whole["work"] = whole["related"] = nullptr;
+  suggestion["book"] = nullptr;
+  for (const char* name : {"other_offers", "work", "related"}) whole[name] = nullptr;
   EXPECT_THAT(keys(whole), ContainerEq(keys(schema("Book").at("properties"))));
   EXPECT_THAT(keys(catalogue_routes::offer_json(book, 1)),
               ContainerEq(keys(schema("Offer").at("properties"))));

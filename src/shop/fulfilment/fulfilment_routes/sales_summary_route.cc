@@ -33,10 +33,11 @@ struct SalesDay {
 BOOST_DESCRIBE_STRUCT(SalesDay, (), (day, orders, refunds, total))
 
 struct SoldBook {
+  std::string list;  // The field of the summary that has the book.
   std::string book_id, title;
   int64_t copies = 0, available = 0;
 };
-BOOST_DESCRIBE_STRUCT(SoldBook, (), (book_id, title, copies, available))
+BOOST_DESCRIBE_STRUCT(SoldBook, (), (list, book_id, title, copies, available))
 
 // The newest $2 sales since $1, selected as in documents/sales_export.cc.
 constexpr char kNewestSales[] = R"(
@@ -61,20 +62,25 @@ constexpr postgres::JoinedStatement kSalesByDay{kNewestSales, R"(
      ORDER BY r.created_at LIMIT $2)) entry
   WHERE isfinite(at) GROUP BY 1, 2 ORDER BY 1, 2)"};
 
-// If $3, only new books with low stock, because a used copy cannot be reordered.
-constexpr postgres::JoinedStatement kBestSoldBooks{kNewestSales, R"(
-  SELECT book_id, title, copies, available FROM (
+// Only new books can have low stock, because a used copy cannot be reordered.
+constexpr postgres::JoinedStatement kBestSoldBooks{kNewestSales, R"(,
+  ranked AS MATERIALIZED (
     SELECT book_id, sum(quantity) AS copies FROM sale, LATERAL (
       SELECT book_id, quantity FROM orders.order_line WHERE order_id = sale.order_id UNION ALL
       SELECT part.* FROM orders.refund r, LATERAL (
         SELECT book_id, -unshipped - returned FROM orders.refund_part
         WHERE refund_id = r.refund_id OFFSET 0) part
       WHERE r.order_id = sale.order_id OFFSET 0) line
-    GROUP BY book_id HAVING sum(quantity) > 0 ORDER BY copies DESC, book_id) ranked,
-  LATERAL (SELECT title, condition FROM catalogue.book WHERE book_id = ranked.book_id OFFSET 0) b,
-  LATERAL (SELECT available FROM inventory.published_counts WHERE book_id = ranked.book_id OFFSET 0) s
-  WHERE NOT $3 OR (condition = 'new' AND available <= 3)
-  ORDER BY copies DESC, book_id LIMIT 8)"};
+    GROUP BY book_id HAVING sum(quantity) > 0),
+  lists (list) AS (VALUES ('bestsellers'), ('low_stock'))
+  SELECT list, best.* FROM lists, LATERAL (
+    SELECT book_id, title, copies, available
+    FROM (SELECT * FROM ranked ORDER BY copies DESC, book_id) r,
+      LATERAL (SELECT title, condition FROM catalogue.book WHERE book_id = r.book_id OFFSET 0) b,
+      LATERAL (SELECT available FROM inventory.published_counts WHERE book_id = r.book_id OFFSET 0) s
+    WHERE list = 'bestsellers' OR (condition = 'new' AND available <= 3)
+    ORDER BY copies DESC, book_id LIMIT 8) best
+  ORDER BY copies DESC, book_id)"};
 
 absl::StatusOr<json::Object> show_sales_summary(const CurrentShop& current_shop, api::Call& call) {
   constexpr int64_t kDayLengthMs = 86'400'000, kRankedDays = 30, kRankedSalesMax = 10'000;
@@ -98,14 +104,19 @@ absl::StatusOr<json::Object> show_sales_summary(const CurrentShop& current_shop,
         "action_refused",
         "This month has more than 100,000 sales and refunds. Export shorter periods.");
   }
-  json::Object summary{{"today", absl::FormatCivilTime(today)}, {"days", json::encode(days)}};
-  for (const bool low_stock : {false, true}) {
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto books,
-        postgres::all<SoldBook>(call.pool().query(
-            kBestSoldBooks, {now_ms - kRankedDays * kDayLengthMs, kRankedSalesMax, low_stock},
-            deadline)));
-    summary[low_stock ? "low_stock" : "bestsellers"] = json::encode(books);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto books,
+      postgres::all<SoldBook>(call.pool().query(
+          kBestSoldBooks, {now_ms - kRankedDays * kDayLengthMs, kRankedSalesMax}, deadline)));
+  json::Object summary{{"today", absl::FormatCivilTime(today)},
+                       {"days", json::encode(days)},
+                       {"bestsellers", json::Array()},
+                       {"low_stock", json::Array()}};
+  for (const SoldBook& book : books) {
+    summary.at(book.list).as_array().push_back(json::Object{{"book_id", book.book_id},
+                                                            {"title", book.title},
+                                                            {"copies", book.copies},
+                                                            {"available", book.available}});
   }
   return summary;
 }

@@ -208,13 +208,13 @@ def test_leader_on_a_normal_disk_is_replaced_within_a_second(slow_shop):
 
 
 def test_three_times_the_capacity_of_a_quarter_core_keeps_the_throughput(slow_shop, quarter_core):
-    # The capacity depends on the host, so the rate rises until the shop no longer keeps up.
-    rate, peak, seconds = 3, 0, 20
-    while True:
+    # The capacity depends on the host, so the rate rises until the shop no longer keeps up. It must fall behind at
+    # two rates in a row, because a stall of the host can have that effect far below the capacity.
+    rate, peak, seconds, behind = 3, 0, 20, 0
+    while behind < 2:
         throughput = slow_shop.sell(rate, seconds).completed / seconds
         peak = max(peak, throughput)
-        if throughput < 0.75 * rate:
-            break
+        behind = behind + 1 if throughput < 0.75 * rate else 0
         rate *= 1.4
     sales = slow_shop.sell(3 * peak, seconds=60)
     print(f"peak {peak:.1f} orders/s, {sales.completed / 60:.1f} under overload")

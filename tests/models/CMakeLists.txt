@@ -24,4 +24,5 @@ add_executable(payment_models
 target_link_libraries(payment_models PRIVATE checkout_model)
 
 bookstore_test(NAME models_explorer_test LABELS fast pure DEPS base SRCS explorer_test.cc)
+# It starts no thread, so the suite `tsan-services` excludes it.
 bookstore_test(NAME models_test DEPS checkout_model SRCS checkout_model_test.cc)

@@ -17,10 +17,10 @@ TEST(Describe, StepResultsHaveDistinctMessages) {
   for (const StepResult result :
        {StepResult::kOk, StepResult::kProposalDropped, StepResult::kConfChangeRejected,
         StepResult::kReadDropped, StepResult::kLocalMessage, StepResult::kUnknownPeer,
-        StepResult::kMalformed}) {
+        StepResult::kMalformed, StepResult::kLogInconsistent, StepResult::kSecondLeader}) {
     messages.insert(name_of(result));
   }
-  EXPECT_EQ(messages.size(), 7u);
+  EXPECT_EQ(messages.size(), 9u);
 }
 
 TEST(Describe, ReadyListsReadStates) {

@@ -47,6 +47,7 @@ endif()
 
 bookstore_test(NAME embedding_core_test LABELS fast pure DEPS embedding_core EXTERNAL rapidcheck
   SRCS batching_test.cc tokenizer/word_piece_test.cc vector_cache_test.cc)
-bookstore_test(NAME embedding_test DEPS embedding embedding_tiny_model EXTERNAL rapidcheck
+# Takes about six minutes under ThreadSanitizer, which instruments the inner loops of the kernels.
+bookstore_test(NAME embedding_test TIMEOUT 300 DEPS embedding embedding_tiny_model EXTERNAL rapidcheck
   SRCS bulk_test.cc kernels/byte_kernels_test.cc golden_test.cc kernels/kernels_test.cc kernels/linear_test.cc model_test.cc loading/model_config_test.cc loading/safetensors_test.cc
        tokenizer/sentence_piece_test.cc tokenizer/tokenizer_config_test.cc tokenizer/tokenizer_golden_test.cc)

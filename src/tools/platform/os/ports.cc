@@ -65,7 +65,8 @@ absl::Status check_port(uint16_t port) {
 
 absl::Status wait_for_port(uint16_t port, const base::Clock& clock, base::Deadline deadline) {
   absl::Status status = check_port(port);
-  while (absl::IsUnavailable(status) && !deadline.passed(clock)) {
+  while ((absl::IsUnavailable(status) || absl::IsAlreadyExists(status)) &&
+         !deadline.passed(clock)) {
     std::this_thread::sleep_for(std::chrono::milliseconds(kPortRetryMs));
     status = check_port(port);
   }

@@ -22,7 +22,7 @@ inline constexpr uint16_t kMetricsPortOffset = 1000;
 // PermissionDenied (privileged port), AlreadyExists (the message names the owning process) or
 // Unavailable (no visible owner, possibly a process that is exiting).
 absl::Status check_port(uint16_t port);
-// Repeats check_port() while it returns Unavailable, until `deadline`. After kill -9, a restart can
+// Repeats check_port() while the port is in use, until `deadline`. After kill -9, a restart can
 // begin before the old process has released its port.
 absl::Status wait_for_port(uint16_t port, const base::Clock& clock, base::Deadline deadline);
 bool port_is_free(uint16_t port);

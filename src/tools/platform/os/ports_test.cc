@@ -81,6 +81,15 @@ TEST(Ports, WaitsForPortWithoutVisibleOwner) {
   closer.join();
 }
 
+// A process that has received SIGKILL still shows as the owner until it is scheduled to exit.
+TEST(Ports, WaitsForPortWithVisibleOwner) {
+  const base::SystemClock clock;
+  const Listener listener;
+  const auto deadline = base::Deadline::after(clock, 500);
+  EXPECT_EQ(wait_for_port(listener.port, clock, deadline).code(), absl::StatusCode::kAlreadyExists);
+  EXPECT_TRUE(deadline.passed(clock));
+}
+
 TEST(Ports, Ipv6OnlyListenerMakesPortBusy) {
   const Fd fd(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in6 address{};

@@ -342,7 +342,7 @@ std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, bas
       {"an expired card", "422 card_invalid, /card/expiry_year expired",
        [demo] {
          Shopper shopper = demo->shopper();
-         shopper.expiry_year -= 3;
+         shopper.expiry_year = 2020;  // Last year's card is valid until 12:00 UTC on 1 January.
          return demo->place_typical(shopper, 1);
        }},
       {"a declined payment", "202, rejected card_declined, stock +0, 0 captures",

@@ -94,23 +94,24 @@ int main(int argc, char** argv) {
     return 0;
   orchestrator::Backends backends(options, keys, *admin_token, process.readiness(), process.clock(),
                                   process.random(), process.metrics());
-  if (const auto status = orchestrator::check_platform_key(backends.pool, *keys.current());
-      !status.ok())
-    return process.fail(status);
-  if (options.payments.provider == shop::PaymentProvider::kStripeLive) {
-    const going_live::ShopOptions shop{options.site.name, values.text("public-url"),
-                                       options.mail.smtp.url};
-    const auto changes = going_live::prepare(backends.pool, shop);
-    if (!changes.ok()) return process.fail(changes.status());
-    for (const std::string& change : *changes)
-      telemetry::log(telemetry::Level::kWarning, "going_live", {{"reason", change}});
+  const bool live = options.payments.provider == shop::PaymentProvider::kStripeLive;
+  const going_live::ShopOptions shop{options.site.name, values.text("public-url"),
+                                     options.mail.smtp.url};
+  const auto open_shop = [&]() -> absl::Status {
+    BOOKSTORE_RETURN_IF_ERROR(orchestrator::check_platform_key(backends.pool, *keys.current()));
+    if (live) {
+      BOOKSTORE_ASSIGN_OR_RETURN(const auto changes, going_live::prepare(backends.pool, shop));
+      for (const std::string& change : changes)
+        telemetry::log(telemetry::Level::kWarning, "going_live", {{"reason", change}});
+    } else {
+      BOOKSTORE_RETURN_IF_ERROR(going_live::check_trial_mode(backends.pool));
+    }
+    return backends.operator_access ? backends.operator_access->start() : absl::OkStatus();
+  };
+  if (const auto exit_code = process::run_database_step(process, open_shop)) return *exit_code;
+  if (live) {
     process.readiness().add_warning("live_mode",
                                     [shop] { return going_live::missing_options(shop); });
-  } else if (const auto status = going_live::check_trial_mode(backends.pool); !status.ok()) {
-    return process.fail(status);
-  }
-  if (const auto& access = backends.operator_access) {
-    if (const auto status = access->start(); !status.ok()) return process.fail(status);
   }
   const process::KeyWatch token_watch([&] {
     const auto token = options.load_admin_token();

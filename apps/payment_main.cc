@@ -80,14 +80,17 @@ int run(int argc, char** argv) {
   check_config.intents = provider;
   payment::RefundProvider& refund_provider =
       stripe ? static_cast<payment::RefundProvider&>(*stripe) : sandbox_refunds;
-  const auto startup_deadline = base::Deadline::after(process.clock(), kStartupTimeoutMs);
-  if (const auto status = payment::check_provider_switch(pool, provider->name(), startup_deadline);
-      !status.ok())
-    return process.fail(status);
+  const auto startup_deadline = [&] {
+    return base::Deadline::after(process.clock(), kStartupTimeoutMs);
+  };
+  const auto check_provider = [&] {
+    return payment::check_provider_switch(pool, provider->name(), startup_deadline());
+  };
+  if (const auto exit_code = process::run_database_step(process, check_provider)) return *exit_code;
   // Only a wrong sandbox schema is fatal. After a mismatch or during a provider outage, the
   // recovery commands still need this process.
   payment::LedgerCheck ledger_check(pool, *ledger, check_config);
-  if (const auto status = ledger_check.compare(startup_deadline);
+  if (const auto status = ledger_check.compare(startup_deadline());
       absl::IsFailedPrecondition(status))
     return process.fail(status);
   payment::Vault vault(pool, *provider, process.random(), "payment");

@@ -61,10 +61,11 @@ int run(int argc, char** argv) {
   suggestions::ServedModel* const multilingual = (*models)->multilingual();
   suggestions::ServedModel& model = (*models)->current();
   suggestions::Store store(pool, model.revision());
-  const auto start = base::Deadline::after(process.clock(), kStartupTimeoutMs);
-  if (const auto status = store.check_pgvector(options.text("accept-pgvector"), start);
-      !status.ok())
-    return process.fail(status);
+  const auto check_pgvector = [&] {
+    return store.check_pgvector(options.text("accept-pgvector"),
+                                base::Deadline::after(process.clock(), kStartupTimeoutMs));
+  };
+  if (const auto exit_code = process::run_database_step(process, check_pgvector)) return *exit_code;
   suggestions::Indexer indexer((*models)->indexer_config(), store, model.encoder(), process.clock(),
                                process.metrics());
   std::optional<suggestions::Indexer> multilingual_indexer;

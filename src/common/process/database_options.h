@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -49,6 +50,23 @@ inline bool wait_for_database(Process& process, postgres::ConnectionShare share,
     telemetry::log(telemetry::Level::kInfo, "pool_shared", {{"connections", std::to_string(size)}});
   }
   return ready;
+}
+
+// Runs `step`, an idempotent part of the start that uses the database, and repeats it after
+// transient errors as Process::wait_until() does. Returns the exit code if the process must stop,
+// because of another error or a signal.
+inline std::optional<int> run_database_step(Process& process,
+                                            const std::function<absl::Status()>& step) {
+  absl::Status status;
+  const bool finished = process.wait_until("postgresql", [&] {
+    status = step();
+    const bool transient = absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status) ||
+                           absl::IsAborted(status) || absl::IsResourceExhausted(status);
+    return transient ? status : absl::OkStatus();
+  });
+  if (!finished) return 0;
+  if (!status.ok()) return process.fail(status);
+  return std::nullopt;
 }
 
 // Reports `probe` in /readyz and the metrics. It must outlive Process::run_until_stopped().

@@ -167,6 +167,15 @@ def compose(request, built, tmp_path_factory):
         yield shop
 
 
+@pytest.fixture(autouse=True)
+def print_container_logs():
+    """Pytest shows this output if the test failed. A log includes the container's runs before a restart."""
+    yield
+    for name, container in containers().items():
+        log = podman("logs", "--tail=60", container["Id"], check=False, stderr=subprocess.STDOUT).stdout
+        print(f"{name}, restarted {container['RestartCount']} times:\n{log}")
+
+
 def test_file_is_valid_for_docker_compose_and_publishes_the_configured_address():
     output = subprocess.check_output([docker_compose(), "--file", ROOT / "deploy/compose.yaml", "config", "--format=json"],
                                      env={"BOOKSTORE_PUBLISH": "192.0.2.7:80"})

@@ -115,8 +115,11 @@ class Installation:
     def create_database(self, name):
         self.sql(f"CREATE DATABASE {name} OWNER bookstore", "postgres")
 
+    def conninfo(self, database):
+        return f"host={self.home}/postgres port=15432 user=postgres dbname={database}"
+
     def sql(self, statement, database="bookstore"):
-        return sql(f"host={self.home}/postgres port=15432 user=postgres dbname={database}", statement)
+        return sql(self.conninfo(database), statement)
 
     def close(self):
         for name, (process, _) in self.services.items():
@@ -221,6 +224,32 @@ def test_service_waits_for_an_older_schema_stops_on_sigterm_and_accepts_a_newer_
     process, url = remote.start(line, "versions")
     wait_for(lambda: http(f"{url}/readyz/local").status == 200, "the service")
     assert "schema_newer" in remote.log("versions")
+
+
+@pytest.mark.parametrize("service, table", [
+    ("orchestrator", "catalogue.live_mode"), ("payment", "payment.participant"), ("suggestions", "pg_extension")])
+def test_service_repeats_a_startup_check_that_lost_its_connection(remote, service, table):
+    name = f"lost_{service}"
+    remote.create_database(name)
+    remote.run(migrate_command().replace("15432/bookstore", f"15432/{name}").removesuffix("--sample-catalogue"))
+    line, = (line for heading in ("4. Start the checkers, inventory and payment", "6. Start the orchestrators")
+             for line in guide_commands(heading, f"{NETWORK}.21") if line.startswith(service))
+    line = line.replace(f"bookstore_{service}@$DB", f"{name}_{service}@{DATABASE_HOST}:15432/{name}")
+
+    def check_was_interrupted():
+        assert process.poll() is None, remote.log(name)
+        remote.sql(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{name}' AND wait_event_type = 'Lock'")
+        return re.search("startup_waiting.*postgresql", remote.log(name))
+
+    with subprocess.Popen(["psql", "-qAt", remote.conninfo(name)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
+        print(f"BEGIN; LOCK {table}; SELECT 'locked';", file=holder.stdin, flush=True)
+        assert holder.stdout.readline() == "locked\n"
+        process, url = remote.start(line, name)
+        wait_for(check_was_interrupted, "the interrupted check", 120)
+        assert (http(f"{url}/healthz").status, http(f"{url}/readyz/local").status) == (200, 503)
+    wait_for(lambda: http(f"{url}/readyz/local").status == 200, "the service", 120)
+    process.terminate()
+    assert process.wait(30) == 0
 
 
 def test_installed_orchestrator_serves_the_pages_and_reports_that_it_has_no_logs(remote):

@@ -69,6 +69,8 @@ function(bookstore_test)
   add_executable(${TEST_NAME} ${TEST_SRCS})
   target_include_directories(${TEST_NAME} PRIVATE ${BOOKSTORE_INCLUDE_ROOTS} "${CMAKE_SOURCE_DIR}")
   target_link_libraries(${TEST_NAME} PRIVATE ${TEST_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
+  # Several tests call dlsym(), which is in a separate library before glibc 2.34.
+  target_link_libraries(${TEST_NAME} PRIVATE ${CMAKE_DL_LIBS})
   foreach(external IN LISTS TEST_EXTERNAL)
     get_property(links GLOBAL PROPERTY bookstore_external_${external})
     target_link_libraries(${TEST_NAME} PRIVATE ${links})

@@ -93,7 +93,7 @@ TEST(Process, ServesHealthReadinessAndMetricsOnItsOwnPort) {
 TEST(Process, JemallocReadsMallocConf) {
   using ReadOption = int(const char* name, void* value, size_t* size, void* set, size_t set_size);
   auto* const read_option = reinterpret_cast<ReadOption*>(dlsym(RTLD_DEFAULT, "mallctl"));
-  if (read_option == nullptr) GTEST_SKIP() << "jemalloc is not linked in sanitizer builds";
+  if (read_option == nullptr) GTEST_SKIP() << "sanitizer and conda builds do not link jemalloc";
   unsigned arenas = 0;
   size_t size = sizeof(arenas);
   ASSERT_EQ(read_option("opt.narenas", &arenas, &size, nullptr, 0), 0);

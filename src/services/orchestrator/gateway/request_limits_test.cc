@@ -273,7 +273,7 @@ TEST_F(RequestLimitsTest, DefaultsAdmitThirtyPupilsBehindOneAddress) {
 TEST_F(RequestLimitsTest, MemoryStaysUnder20MBWithAMillionAddresses) {
   using Mallctl = int (*)(const char*, void*, size_t*, void*, size_t);
   const auto mallctl = reinterpret_cast<Mallctl>(dlsym(RTLD_DEFAULT, "mallctl"));
-  if (mallctl == nullptr) GTEST_SKIP() << "jemalloc is not linked in sanitizer builds";
+  if (mallctl == nullptr) GTEST_SKIP() << "sanitizer and conda builds do not link jemalloc";
   const auto heap_bytes = [mallctl] {
     int64_t allocated = 0, freed = 0;
     size_t size = sizeof allocated;

@@ -109,8 +109,10 @@ install_conda_packages() {
   cp -- "$ROOT/tools/conda/toolchain.cmake" "$CONDA_ENVIRONMENT"
 }
 
+# micromamba unpacks each package below the folders of its channel's URL.
 describe_conda_downloads() {
-  printf '  %d of %d packages\n' "$(compgen -G "$1/*/info/repodata_record.json" | wc -l)" "$(grep -vc '^#' "$CONDA_LOCK")"
+  printf '  %d of %d packages\n' "$(find "$1" -name repodata_record.json 2>/dev/null | wc -l)" \
+    "$(grep -vc '^#' "$CONDA_LOCK")"
 }
 
 die_with_conda_error() {

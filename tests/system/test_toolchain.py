@@ -123,6 +123,8 @@ def test_installation_failures(plain_linux):
     system.run("./bookstore test script_help")
     assert "download" not in system.run("./bookstore test script_help", "--net")
     assert system.run("find ~/.cache/bookstore ! -type l -perm /go=w") == ""
+    progress = system.run('ROOT=$PWD; source tools/conda.sh; describe_conda_downloads ~/.cache/bookstore/pkgs')
+    assert re.fullmatch(r"  (\d+) of \1 packages\n", progress)
 
 
 def test_conda_without_root(plain_linux):

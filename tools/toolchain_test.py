@@ -27,6 +27,16 @@ class ScriptTest(unittest.TestCase):
         return result.stdout.strip()
 
 
+class BenchmarkTest(ScriptTest):
+    def test_benchmark_builds_the_service_that_it_starts(self):
+        self.shell("""echo 'ensure_toolchain() { :; }' >>tools/toolchain.sh
+            echo 'ensure_pgvector() { :; }' >>tools/pgvector.sh
+            echo 'build() { echo "$@"; exit; }' >>tools/build.sh""")
+        for subject, service in [("verification", "transaction_verification"), ("fraud", "fraud_detection"),
+                                 ("cluster", "order_executor")]:
+            self.assertIn(f"{service}_main", self.shell(f"./bookstore bench {subject}"))
+
+
 class ChoiceTest(ScriptTest):
     def choose(self, debian, root, option=""):
         return self.shell(f"""source tools/toolchain.sh

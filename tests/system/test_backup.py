@@ -147,6 +147,9 @@ def test_each_point_has_its_keys_and_settings_and_the_original_cannot_return(sho
     settings, key = shop.folder / "settings", shop.state / "platform.key"
     run_bookstore("settings", "init", settings)
     start(shop, "--shop-settings", settings / "shop.toml")
+    wait_for(lambda: base_backups(shop), "the first base backup", 300)
+    # The earliest time that can be restored is the first whole second after the base backup.
+    sql(shop.database, "SELECT pg_sleep_until(date_trunc('second', now()) + interval '1 second')")
     old_key, before_rotation = key.read_text(), wait_until_recoverable(shop)
     shop.run("keys", "rotate", "--fraud", "--wait")
     shop.run("keys", "retire")

@@ -98,13 +98,22 @@ def install(guide):
     assert '"title"' in guide.run("Open the shop and the console")
 
 
+def is_accepted(release, address, token):
+    try:
+        return release.request(address, "GET", "/admin/v1/policy", headers={"Authorization": f"Bearer {token}"})
+    except AssertionError as error:
+        if "token_wrong" not in str(error):
+            raise
+        return False
+
+
 def operate(guide):
     guide.run("Run operator commands")
     (pod,) = guide.release.pods("orchestrator")
     address = pod.address, PORTS["orchestrator"]
     assert json.loads(guide.release.request(address, "GET", "/v1/books/b-18"))["title"] == "Two Rivers"
     token = (guide.folder / "ada.token").read_text().strip()
-    guide.release.request(address, "GET", "/admin/v1/policy", headers={"Authorization": f"Bearer {token}"})
+    wait_for(lambda: is_accepted(guide.release, address, token), "the orchestrator to read the new token", 5)
 
     expiry = guide.certificate_expiry(pod)
     guide.run("Renew the certificates")

@@ -163,7 +163,9 @@ absl::StatusOr<Report> measure(const BenchFraudOptions& options, const std::stri
   BOOKSTORE_RETURN_IF_ERROR(platform::ensure_key_file(key_file));
   const auto service = ServiceUnderTest::start(
       {.binary = "fraud_detection",
-       .arguments = {"--subjects-max", "100000", "--intents-max", "400000"},
+       // The load does not clean up its orders.
+       .arguments = {"--subjects-max", "100000", "--intents-max", "400000", "--orders-max",
+                     "4000000"},
        .environment = {"BOOKSTORE_DATABASE=" + database, "BOOKSTORE_KEY_FILE=" + key_file},
        .core = kServiceCore},
       clock, random);

@@ -36,6 +36,19 @@ TEST_F(Lease, SubmittingOrderIsTakenOverAfterClockIsSetBack) {
   EXPECT_EQ(taken->front().order_id, swept.order_id);
 }
 
+// The first orchestrator's clock is an hour ahead, and its Submit may still arrive (rule F4).
+TEST_F(Lease, TakeoverNeverLowersAcceptBefore) {
+  const LeasedOrder order = submitting();
+  const base::WallMs latest_ms = clock_.wall_ms() + 3'720'000;
+  for (const base::WallMs offered_ms : {latest_ms, latest_ms - 3'600'000}) {
+    expire_leases();
+    const auto taken = store_->take_over_expired(1, 5'000, offered_ms, deadline());
+    EXPECT_EQ(taken.value().at(0).accept_before_ms, latest_ms);
+  }
+  const std::vector<Transition> end = {{order.order_id, State::kCompleted, "", 9}};
+  EXPECT_EQ(store_->project(end, deadline()).value().settled.at(0).accept_before_ms, latest_ms);
+}
+
 TEST_F(Lease, CleanupResumesAfterClockIsSetBack) {
   sql("TRUNCATE orders.cleanup_pending");
   submitting();

@@ -313,12 +313,13 @@ BOOST_DESCRIBE_STRUCT(TakenOverOrder, (),
 
 namespace {
 
-// Every accept_before is stored before a Submit carries it (docs/adr/0006). Each end of the lease
-// index has its own subquery, because a single one with OR would scan the whole index.
+// Every accept_before is stored before a Submit carries it, and the row keeps the greatest one
+// (docs/adr/0006). Each end of the lease index has its own subquery, because a single one with OR
+// would scan the whole index.
 constexpr Statement kTakeOverExpired{R"(
   UPDATE orders.orders
   SET attempt = attempt + 1, lease_until = now() + $2::bigint * interval '1 millisecond',
-    accept_before = to_timestamp($3::bigint / 1000.0)
+    accept_before = greatest(accept_before, to_timestamp($3::bigint / 1000.0))
   WHERE order_id = ANY((
     ARRAY(SELECT order_id FROM orders.orders WHERE state = 'submitting' AND lease_until <= now()
           ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED) ||

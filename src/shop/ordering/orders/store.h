@@ -268,7 +268,8 @@ class Store {
   absl::StatusOr<bool> accept(const ids::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
   // Takes a new lease, as attempt + 1, on the oldest `submitting` orders whose lease has expired,
-  // and stores `accept_before_ms`. The caller resends their stored Submits.
+  // and raises their accept_before to at least `accept_before_ms`. The caller resends their stored
+  // Submits with the returned value.
   absl::StatusOr<std::vector<TakenOverOrder>> take_over_expired(size_t limit,
                                                                 base::DurationMs lease_ms,
                                                                 base::WallMs accept_before_ms,

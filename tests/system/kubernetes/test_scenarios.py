@@ -58,7 +58,8 @@ def under_load(release, earlier_checkouts, report):
             report(load.summary())
             status = release.raft_status()
             assert status["cluster_id"] == cluster_id
-            assert sorted(member["role"] for member in status["members"]) == ["follower", "follower", "leader"]
+            assert sorted(member["role"] for member in status["members"]) == ["follower", "follower", "leader"], \
+                json.dumps(status)
             release.check_orders(earlier_checkouts + load.checkouts)
         earlier_checkouts.extend(load.checkouts)
     return run
@@ -238,7 +239,7 @@ def assert_executors(release, count):
     status = release.raft_status()
     assert status["quorum"] == count // 2 + 1
     assert [(member["id"], member["role"] in ("leader", "follower")) for member in status["members"]] == [
-        (member + 1, True) for member in range(count)]
+        (member + 1, True) for member in range(count)], json.dumps(status)
     wait_for(lambda: allowed_evictions(release) == 1, "the disruption budget")
 
 

@@ -1,14 +1,17 @@
 #include "rpc/transport.h"
 
 #include <grpc/support/log.h>
+#include <grpcpp/create_channel.h>
 #include <grpcpp/security/credentials.h>
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_credentials_options.h>
 #include <grpcpp/version_info.h>
 
+#include <climits>
 #include <cstdlib>
 #include <mutex>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
@@ -61,6 +64,21 @@ void use_provider(const Provider& provider, TlsCredentialsOptions& options) {
 }
 #endif
 
+// gRPC hands out a provider's certificates when the first connection asks for them, and drops them
+// after the last one. A connection that starts concurrently with the first can find none, and fails
+// with "Failed to create security handshaker". The result therefore owns a channel that keeps the
+// certificates in use. Its address is not a socket, so it never connects.
+std::shared_ptr<grpc::ChannelCredentials> keep_certificates_loaded(
+    const std::shared_ptr<grpc::ChannelCredentials>& credentials) {
+  silence_grpc_log();
+  grpc::ChannelArguments arguments;
+  arguments.SetInt(GRPC_ARG_CLIENT_IDLE_TIMEOUT_MS, INT_MAX);  // Disables the timeout.
+  const auto channel = grpc::CreateCustomChannel("unix:/dev/null", credentials, arguments);
+  channel->GetState(/*try_to_connect=*/true);
+  std::pair owned(credentials, channel);
+  return {std::make_shared<decltype(owned)>(std::move(owned)), credentials.get()};
+}
+
 void discard_grpc_log() {
 #if GRPC_CPP_VERSION_MINOR >= 65
   absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);
@@ -92,7 +110,7 @@ Transport::Transport(const Files& files) {
   server_ = grpc::experimental::TlsServerCredentials(serving);
   TlsChannelCredentialsOptions calling;
   use_provider(provider, calling);
-  channel_ = grpc::experimental::TlsCredentials(calling);
+  channel_ = keep_certificates_loaded(grpc::experimental::TlsCredentials(calling));
 }
 
 Transport::~Transport() = default;

@@ -12,6 +12,9 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <latch>
+#include <thread>
+#include <vector>
 
 #include "base/status.h"
 #include "contracts/callers.h"
@@ -120,6 +123,27 @@ class TransportTest : public ::testing::Test {
   std::unique_ptr<Server> server_;
   std::unique_ptr<Client> client_;
 };
+
+// `cluster status` connects to all members at once, in a process without other connections.
+// The race is rare, so a regression may only show after many runs of this test.
+TEST_F(TransportTest, ConcurrentFirstConnectionsSucceed) {
+  constexpr int kClients = 5;
+  serve(with_certificate("executor"));
+  for (int round = 0; round < 10 && !HasFailure(); ++round) {
+    const TransportPtr transport = with_certificate("executor");
+    std::latch start(kClients);
+    std::vector<std::jthread> threads(kClients);
+    for (std::jthread& thread : threads) {
+      thread = std::jthread([&] {
+        Client client({.peer = "executor", .addresses = {address_}, .transport = transport}, clock_,
+                      random_);
+        start.arrive_and_wait();
+        const auto reply = client.call_and_wait(executor::kDeliver, {}, within(5'000));
+        EXPECT_TRUE(reply.ok()) << "round " << round << ": " << reply.status();
+      });
+    }
+  }
+}
 
 TEST_F(TransportTest, ExecutorRoleMayVoteAndRaiseFence) {
   serve(with_certificate("executor"));

@@ -27,7 +27,8 @@ constexpr size_t kBatchMax = 32;          // Same as the orchestrator's cleanup.
 constexpr int64_t kInFlightMax = 200;     // Below the queue limit of a service.
 constexpr base::DurationMs kBurstMs = 2;  // Orders due within this time start together.
 constexpr base::DurationMs kTickMs = 100;
-constexpr uint64_t kShoppers = 20'000;  // Returning shoppers.
+// Far more than fraud detection tracks, so that its memory is flat only if it evicts counters.
+constexpr uint64_t kShoppers = 1'000'000;
 constexpr uint64_t kNetworks = 4'000;
 
 // Returns 32 bytes that stand in for an HMAC.

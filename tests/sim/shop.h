@@ -131,6 +131,7 @@ class ShopSimulation {
 
     // A member is damaged until it is an active voter that has caught up.
     bool damaged = true;
+    bool single_member = false;  // The configuration in its log has no other member.
     uint64_t applied_index = 0;  // The highest that it has applied.
     uint64_t needed_index = 0;   // It must not be active with a shorter log.
     bool must_report_loss = false;
@@ -139,6 +140,7 @@ class ShopSimulation {
   struct Image {
     std::unique_ptr<SimulatedDisk> disk;
     uint64_t incarnation = 0, last_index = 0;
+    bool single_member = false;
   };
   struct Event {
     uint64_t at_us;

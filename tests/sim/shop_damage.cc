@@ -80,9 +80,9 @@ void ShopSimulation::truncate_wal(Node& node) {
 
 void ShopSimulation::restore_image_later(Node& node, uint64_t delay_us) {
   if (node.member == nullptr || node.own_disk != nullptr) return;
-  const auto image = std::make_shared<Image>(Image{node.disk->copy(random_.next()),
-                                                   node.member->peer_metadata(now_ms()).incarnation,
-                                                   node.core().log().last_index()});
+  const auto image = std::make_shared<Image>(
+      Image{node.disk->copy(random_.next()), node.member->peer_metadata(now_ms()).incarnation,
+            node.core().log().last_index(), node.single_member});
   schedule(delay_us, [this, &node, image] {
     if (begin_damage(ShopFault::kOldImage, node)) restore_image(node, std::move(*image));
   });
@@ -90,6 +90,7 @@ void ShopSimulation::restore_image_later(Node& node, uint64_t delay_us) {
 
 void ShopSimulation::restore_image(Node& node, Image image) {
   node.disk = std::move(image.disk);
+  node.single_member = image.single_member;
   node.must_report_loss = false;
   node.needed_index = 0;
   const auto row = database_.members.find(node.id);
@@ -154,7 +155,9 @@ void ShopSimulation::start_intruder(raft::NodeId id, std::unique_ptr<SimulatedDi
 void ShopSimulation::on_start_failed(Node& node, const absl::Status& status) {
   trace_.note(status.ToString());
   if (node.own_disk != nullptr && absl::IsFailedPrecondition(status)) return;
-  if (!needs_operator_ || !absl::IsDataLoss(status)) {
+  // A damaged log from before the other members joined names no peer that could repair it (L2).
+  const bool may_fail = needs_operator_ || (node.damaged && node.single_member);
+  if (!may_fail || !absl::IsDataLoss(status)) {
     report_violation(absl::StrCat("node failed to start: ", status.ToString()));
   }
   node.disk = std::make_unique<SimulatedDisk>(random_.next());
@@ -177,6 +180,8 @@ void ShopSimulation::check_standing(Node& node) {
     if (status.cluster_id == kForeignClusterId && node.replica().suspended()) return;
     return report_violation(absl::StrCat("node ", node.id, " uses a foreign directory"));
   }
+  node.single_member =
+      node.replica().driver().configuration() == raft::ConfState{.voters = {node.id}};
   if (status.state == Member::State::kLostEntries) {
     // After a power loss, the repair of an intact log is a precaution (L2).
     if (!node.damaged && node.replica().suspended() && !may_fork_ && !needs_operator_) {

@@ -54,6 +54,16 @@ TEST(ShopSimulation, ExecutesAcceptedOrdersOnceUnderFaults) {
   for (size_t i = 0; i < faults.size(); ++i) EXPECT_GT(report.sum.faults[i], 0u) << faults[i];
 }
 
+// This seed restores the first member's disk from before the others joined, then truncates its log.
+TEST(ShopSimulation, MemberRejoinsAfterItsSingleMemberLogIsMovedAway) {
+  Outcome outcome;
+  std::string trace;
+  (void)run_one(Workload::kShop, 7'620, 0.5, &trace, &outcome);
+  EXPECT_EQ(outcome.violation, "");
+  EXPECT_NE(trace.find("move the directory away"), std::string::npos);
+  EXPECT_EQ(outcome.recovered, 0u);  // No new cluster was needed.
+}
+
 TEST(Simulation, SameSeedGivesIdenticalTrace) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     std::string first;

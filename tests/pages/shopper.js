@@ -16,6 +16,16 @@ export const launch = (options) => chromium.launch({ executablePath, args: ['--d
 before(async () => { browser = await launch(); });
 after(() => browser.close());
 
+// Closing a context disposes of the responses that running route handlers still read, so their errors
+// are ignored from here on. Each page closes first, because removing a route sends the requests it holds.
+async function closeContext(context) {
+  for (const page of context.pages()) {
+    await page.close();
+    await page.unrouteAll({ behavior: 'ignoreErrors' }).catch(() => {});  // Takes effect, but reports the closed page.
+  }
+  await context.close();
+}
+
 // Opens `path` in a new browser context and returns the page. `kept` is the initial localStorage
 // state, `before` is called with the page before navigation, and `using` selects another browser.
 // An uncaught exception or a Content-Security-Policy violation fails the test.
@@ -31,7 +41,7 @@ export async function visit(test, path = '/', { kept, before: prepare, using = b
   context.on('weberror', (error) => { if (!error.error().stack?.includes(SCREENSHOT_STYLE)) pageErrors.push(error.error().stack); });
   context.on('console', (message) => { if (message.text().includes('Content Security Policy')) pageErrors.push(message.text()); });
   test.after(async () => {
-    await context.close();
+    await closeContext(context);
     assert.deepEqual(pageErrors, []);
   });
   const page = await context.newPage();

@@ -128,3 +128,20 @@ test('a purchase needs no optional request, and its confirmation offers the sugg
   assert.equal((await addSuggestion(page)).length, 1);
   await checkLayout(page, 'order-suggestions');
 });
+
+// ---- Test helpers ----
+
+test('a route handler that outlives its test does not fail the file', async (t) => {
+  let onFetched;
+  const fetched = new Promise((resolve) => { onFetched = resolve; });
+  const page = await visit(t, '/help');
+  await page.route('**/v1/shop', async (route) => {
+    const response = await route.fetch();
+    const closed = page.context().waitForEvent('close');
+    onFetched();
+    await closed;
+    await response.json();
+  });
+  await page.evaluate(() => { fetch('/v1/shop').catch(() => {}); });
+  await fetched;
+});

@@ -72,7 +72,10 @@ class LostFiles : public testing::TestWithParam<int> {
       const absl::Status opened = open();
       ASSERT_TRUE(absl::IsDataLoss(opened)) << opened;
       EXPECT_THAT(opened.ToString(), HasSubstr("move the directory away"));
-      EXPECT_THAT(opened.ToString(), HasSubstr("./bookstore cluster force-new"));
+      EXPECT_THAT(
+          opened.ToString(),
+          HasSubstr(
+              "if no majority of the members has a log, also run './bookstore cluster force-new'"));
     }
   }
   void expect_loss() {

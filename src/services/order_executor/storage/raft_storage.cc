@@ -56,11 +56,8 @@ absl::StatusOr<std::unique_ptr<RaftStorage>> RaftStorage::open(Disk& disk, const
   absl::Status recovered = log->recover(notes);
   if (recovered.ok()) return log;
   if (!absl::IsDataLoss(recovered)) return recovered;
-  const bool alone = log->hard_state_store_ != nullptr && log->single_member();
-  return absl::DataLossError(absl::StrCat(
-      recovered.message(), "; ",
-      alone ? "move the directory away, start again and run './bookstore cluster force-new'"
-            : kRejoinAdvice));
+  // The advice is the same for a single-member log, because its cluster may have grown since.
+  return absl::DataLossError(absl::StrCat(recovered.message(), "; ", kRejoinAdvice));
 }
 
 absl::Status RaftStorage::recover(std::vector<std::string>& notes) {

@@ -66,13 +66,24 @@ class Platform:
         # pytest's tmp_path is private, but the PostgreSQL user must be able to enter this folder.
         self.state = pathlib.Path(tempfile.mkdtemp(prefix="bookstore-system-"))
         self.state.chmod(0o755)
-        self.port = next(port for port in range(20000 + os.getpid() % 9000, 30000) if self._is_free(port))
+        # The HTTP and metrics ports of up to two orchestrators.
+        self.port = next(port for port in range(20000 + os.getpid() % 9000, 30000)
+                         if all(self._claim(port + offset) for offset in (0, 1, 1000, 1001)))
         self.url = f"http://localhost:{self.port}"
 
     @staticmethod
-    def _is_free(port):
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", port)) != 0
+    def _claim(port):
+        """Leaves a free port in TIME_WAIT, so that other platforms avoid it (src/tools/platform/os/ports.h)."""
+        with socket.socket() as listener:
+            try:
+                listener.bind(("127.0.0.1", port))
+            except OSError:
+                return False
+            listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            listener.listen()
+            with socket.create_connection(listener.getsockname(), timeout=10):
+                listener.accept()[0].close()
+            return True
 
     def run(self, *arguments, check=True):
         return run_bookstore(*arguments, "--state", self.state, check=check)

@@ -21,7 +21,7 @@ bookstore_library(NAME platform LAYER 4
 bookstore_test(NAME platform_test DEPS keys platform
   SRCS backup/contents_test.cc backup/saved_files_test.cc
        state/address_test.cc certificates_test.cc secrets_test.cc isolation/isolation_test.cc supervisor/subprocess_test.cc state/endpoints_test.cc cluster_startup_test.cc supervisor/log_collector_test.cc os/ports_test.cc os/procfs_test.cc
-       config/config_file_test.cc config/settings_test.cc fault_injection/fault_injector_test.cc postgres/postgres_versions_test.cc postgres/embedded_postgres_test.cc service_specs_test.cc state/original_folder_test.cc state/state_dir_test.cc supervisor/supervisor_test.cc)
+       config/config_file_test.cc config/settings_test.cc fault_injection/fault_injector_test.cc fault_injection/proxy_wiring_test.cc postgres/postgres_versions_test.cc postgres/embedded_postgres_test.cc service_specs_test.cc state/original_folder_test.cc state/state_dir_test.cc supervisor/supervisor_test.cc)
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(platform_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")
 

@@ -29,6 +29,9 @@ absl::Status route_through_proxy(FaultProxy& proxy, const ServiceInstance& servi
   std::set<uint16_t> reserved;
   for (const auto& [name, port] : endpoints.grpc)
     reserved.insert({port, static_cast<uint16_t>(port + kMetricsPortOffset)});
+  for (int instance = 1; instance <= endpoints.orchestrators; ++instance)
+    reserved.insert(
+        {endpoints.http_port_of(instance), endpoints.orchestrator_metrics_port(instance)});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto backend,
                              choose_free_ports({{service.name, 0}}, random, reserved));
   const auto listen = std::find(child.argv.begin(), child.argv.end(), "--listen");

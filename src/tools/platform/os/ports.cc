@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <netdb.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -18,6 +19,7 @@ namespace bookstore::platform {
 namespace {
 
 constexpr base::DurationMs kPortRetryMs = 50;
+constexpr int kClaimTimeoutMs = 100;
 constexpr uint16_t kFirstPort = 10'000;
 constexpr uint16_t kLastPort = 31'000;  // + kMetricsPortOffset stays below 32768
 constexpr int kTriesMax = 2'000;
@@ -39,13 +41,40 @@ int try_to_listen(const sockaddr* address, socklen_t size) {
   return bind(listener.get(), address, size) == 0 && listen(listener.get(), 1) == 0 ? 0 : errno;
 }
 
+sockaddr_in ipv4_loopback(uint16_t port) {
+  return {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+}
+
+// Leaves a connection to `port` in TIME_WAIT. While it lasts, only a socket with SO_REUSEADDR can
+// bind the port: a server can, and this function cannot. Returns false if the port is not free.
+bool claim_port(uint16_t port) {
+  const sockaddr_in ipv4 = ipv4_loopback(port);
+  const auto* address = reinterpret_cast<const sockaddr*>(&ipv4);
+  Fd listener(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (!listener.open() || bind(listener.get(), address, sizeof ipv4) != 0) return false;
+  const int yes = 1;  // The connection inherits the option, which both sockets must have.
+  setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  const Fd client(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (!client.open() || listen(listener.get(), 1) != 0) return false;
+  // If a packet filter prevents the connection, the port is used without a claim.
+  if (connect(client.get(), address, sizeof ipv4) == 0 || errno == EINPROGRESS) {
+    pollfd pending{.fd = listener.get(), .events = POLLIN};
+    poll(&pending, 1, kClaimTimeoutMs);
+    // The end that closes first enters TIME_WAIT.
+    Fd(accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC)).close();
+  }
+  listener.close();
+  return port_is_free(port);
+}
+
+bool claim_with_metrics_port(uint16_t port) {
+  return claim_port(port) && claim_port(static_cast<uint16_t>(port + kMetricsPortOffset));
+}
+
 }  // namespace
 
 absl::Status check_port(uint16_t port) {
-  sockaddr_in ipv4{};
-  ipv4.sin_family = AF_INET;
-  ipv4.sin_port = htons(port);
-  ipv4.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  const sockaddr_in ipv4 = ipv4_loopback(port);
   sockaddr_in6 ipv6{};
   ipv6.sin6_family = AF_INET6;
   ipv6.sin6_port = htons(port);
@@ -120,13 +149,13 @@ absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
     const std::map<std::string, uint16_t>& names, base::Random& random,
     const std::set<uint16_t>& reserved) {
   std::map<std::string, uint16_t> chosen;
-  std::map<uint16_t, bool> taken;
+  std::set<uint16_t> taken = reserved;
   auto next = names.begin();
   for (int tries = 0; tries < kTriesMax && next != names.end(); ++tries) {
     const auto port = static_cast<uint16_t>(kFirstPort + random.below(kLastPort - kFirstPort));
     const auto metrics = static_cast<uint16_t>(port + kMetricsPortOffset);
-    if (taken[port] || taken[metrics] || !usable(port, reserved)) continue;
-    taken[port] = taken[metrics] = true;
+    if (taken.contains(port) || taken.contains(metrics) || !claim_with_metrics_port(port)) continue;
+    taken.insert({port, metrics});
     chosen[next->first] = port;
     ++next;
   }
@@ -138,7 +167,7 @@ absl::StatusOr<uint16_t> choose_consecutive_ports(int count, base::Random& rando
   for (int tries = 0; tries < kTriesMax; ++tries) {
     const auto first = static_cast<uint16_t>(kFirstPort + random.below(kLastPort - kFirstPort));
     int free = 0;
-    while (free < count && port_is_free(static_cast<uint16_t>(first + free))) ++free;
+    while (free < count && claim_with_metrics_port(static_cast<uint16_t>(first + free))) ++free;
     if (free == count) return first;
   }
   return absl::ResourceExhaustedError("no free ports on this machine");

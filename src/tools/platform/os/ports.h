@@ -13,7 +13,9 @@
 
 namespace bookstore::platform {
 
-// Finds free loopback TCP ports for the platform's services. Ports are only probed, not held.
+// Finds free loopback TCP ports for the platform's services. A randomly chosen port is claimed for
+// a minute (Linux's TIME_WAIT), so that no process chooses it again before its server listens. That
+// server must set SO_REUSEADDR.
 //
 // A service's metrics port is its gRPC port plus this offset.
 inline constexpr uint16_t kMetricsPortOffset = 1000;
@@ -47,8 +49,8 @@ absl::StatusOr<std::map<std::string, uint16_t>> choose_ports(
 absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
     const std::map<std::string, uint16_t>& names, base::Random& random,
     const std::set<uint16_t>& reserved = {});
-// Returns the first of `count` consecutive free ports, starting in the same range, or
-// ResourceExhausted. Does not check metrics ports.
+// Returns the first of `count` consecutive free ports with free metrics ports, starting in the same
+// range, or ResourceExhausted.
 absl::StatusOr<uint16_t> choose_consecutive_ports(int count, base::Random& random);
 
 }  // namespace bookstore::platform

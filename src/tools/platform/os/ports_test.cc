@@ -131,6 +131,20 @@ TEST(Ports, AddressOfAnotherMachineIsRejected) {
   EXPECT_EQ(check_listen_address("203.0.113.77", 0).code(), absl::StatusCode::kFailedPrecondition);
 }
 
+// Equal seeds stand for platforms that start at the same time and draw the same port.
+TEST(Ports, ChosenPortIsFreeForServersButIsNotChosenAgain) {
+  std::set<int> chosen;
+  for (int round = 0; round < 3; ++round) {
+    base::SeededRandom grpc_random(11), http_random(11);
+    const int grpc_port = choose_free_ports({{"payment", 0}}, grpc_random).value().at("payment");
+    const int http_port = choose_consecutive_ports(2, http_random).value();
+    for (const int port : {grpc_port, http_port, http_port + 1})
+      chosen.insert({port, port + kMetricsPortOffset});
+  }
+  EXPECT_EQ(chosen.size(), 18u);
+  for (const int port : chosen) EXPECT_TRUE(port_is_free(static_cast<uint16_t>(port))) << port;
+}
+
 TEST(Ports, ReservedPortIsNotChosen) {
   base::SeededRandom random(7);
   const auto first = choose_free_ports({{"inventory", 0}}, random);

@@ -276,6 +276,9 @@ absl::Status Platform::reuse_previous_ports(const std::map<std::string, uint16_t
     (before ? known : fresh)[name] = before.value_or(port);
   }
   BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(known, random_, reserved));
+  if (endpoints_.grpc != known)
+    console_.line(
+        "a port of the previous run is in use; the services get new gRPC and metrics ports");
   for (const auto& [name, port] : endpoints_.grpc) {
     reserved.insert({port, static_cast<uint16_t>(port + kMetricsPortOffset)});
   }

@@ -1,4 +1,6 @@
 """Other local users cannot reach the services, and each service has only its own user's privileges."""
+import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -11,6 +13,7 @@ import tempfile
 
 import pytest
 
+from conftest import bookstore_command, temporary_platform
 from shop_client import checkout, finished_order, request, wait_for
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="requires root")
@@ -118,6 +121,28 @@ def test_other_user_cannot_bind_http_ports_while_orchestrator_is_down(shop):
     finally:
         os.kill(supervisor, signal.SIGCONT)
     wait_for(lambda: not refused(), "the restart of the orchestrator")
+
+
+@pytest.mark.long
+def test_only_one_of_two_platforms_that_start_together_gets_the_http_port(platform):
+    def start(state):
+        command = [*bookstore_command(), "up", "--detach", "--http", str(platform.port), "--state", state]
+        return subprocess.run(command, stderr=subprocess.PIPE, text=True)
+
+    with contextlib.contextmanager(temporary_platform)() as other, concurrent.futures.ThreadPoolExecutor() as pool:
+        (refused,) = (result for result in pool.map(start, (platform.state, other.state)) if result.returncode)
+        assert str(platform.port) in refused.stderr and "--http PORT" in refused.stderr
+        assert_sells(platform)
+
+
+@pytest.mark.long
+def test_start_reports_new_ports_if_a_previous_one_is_in_use(platform):
+    platform.up()
+    host, port = endpoints(platform)["services"]["payment"]["grpc"].split(":")
+    platform.run("down")
+    with socket.create_server((host, int(port))):
+        assert "a port of the previous run is in use" in platform.up()
+    assert_sells(platform)
 
 
 @pytest.mark.long

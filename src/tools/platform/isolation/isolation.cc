@@ -88,13 +88,13 @@ bool bind_without_listening(const Fd& socket, const addrinfo& address, uid_t use
     return setsockopt(socket.get(), SOL_SOCKET, option, &value, sizeof value) == 0;
   };
   // SO_REUSEADDR is needed while connections of an earlier server remain, but would let any user
-  // bind the port. The kernel caches it for the port until a socket listens.
+  // bind the port. The kernel caches it for the port until a socket listens. SO_REUSEPORT is set
+  // last, or the bind would succeed although another platform of this user has the port.
   return socket.open() &&
          (user == geteuid() || fchown(socket.get(), user, static_cast<gid_t>(-1)) == 0) &&
-         set(SO_REUSEPORT, 1) && set(SO_REUSEADDR, 1) &&
-         bind(socket.get(), address.ai_addr, address.ai_addrlen) == 0 &&
+         set(SO_REUSEADDR, 1) && bind(socket.get(), address.ai_addr, address.ai_addrlen) == 0 &&
          listen(socket.get(), 0) == 0 && set(SO_REUSEADDR, 0) &&
-         shutdown(socket.get(), SHUT_RDWR) == 0;
+         shutdown(socket.get(), SHUT_RDWR) == 0 && set(SO_REUSEPORT, 1);
 }
 
 }  // namespace
@@ -125,6 +125,10 @@ absl::StatusOr<std::vector<Fd>> reserve_address(const std::string& address, uid_
     Fd bound(socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
     if (bind_without_listening(bound, *each, user))
       sockets.push_back(std::move(bound));
+    else if (errno == EADDRINUSE)
+      return absl::AlreadyExistsError(
+          "another program took " + address +
+          " during the start; stop it, or start again (with --http PORT if this is the HTTP port)");
     else if (errno != EAFNOSUPPORT && errno != EADDRNOTAVAIL)
       return base::file_error("cannot listen on", address);
   }
@@ -474,8 +478,8 @@ absl::Status Isolation::make_reachable(const User& user, std::string& path,
 // keep the service from starting.
 absl::Status Isolation::reserve_ports(const ServiceInstance& service, SubprocessSpec& child) {
   for (const std::string* address :
-       {find_option(child, "--metrics-listen"),
-        service.default_port == 0 ? find_option(child, "--listen") : nullptr}) {
+       {service.default_port == 0 ? find_option(child, "--listen") : nullptr,
+        find_option(child, "--metrics-listen")}) {
     if (address == nullptr) continue;
     BOOKSTORE_ASSIGN_OR_RETURN(std::vector<Fd> sockets,
                                reserve_address(*address, child.user ? child.user->uid : geteuid()));

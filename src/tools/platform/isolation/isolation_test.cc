@@ -79,6 +79,19 @@ TEST_F(IsolationTest, ReservedPortIsInUseUntilReleased) {
   EXPECT_TRUE(port_is_free(port));
 }
 
+// Otherwise the kernel would distribute the requests to one port between two shops.
+TEST_F(IsolationTest, SameUserCannotReservePortTwice) {
+  base::SystemRandom random;
+  const std::string port = std::to_string(choose_consecutive_ports(1, random).value());
+  for (const std::string first : {"localhost:", "0.0.0.0:"}) {
+    const auto sockets = reserve_address(first + port, geteuid());
+    ASSERT_TRUE(sockets.ok()) << sockets.status();
+    for (const std::string second : {"localhost:", "0.0.0.0:"})
+      EXPECT_TRUE(absl::IsAlreadyExists(reserve_address(second + port, geteuid()).status()))
+          << first << ' ' << second;
+  }
+}
+
 TEST_F(IsolationTest, ConfinedProcessKeepsOnlyListedCapabilities) {
   SubprocessSpec spec{.argv = {"/bin/cat", "/proc/self/status"}, .confined = true};
   EXPECT_THAT(

@@ -326,7 +326,8 @@ class ShopSimulation {
   // True once a copy of a directory is in use that is too recent for the database to detect. A
   // leader may then lack committed entries, so the history may fork.
   bool may_fork_ = false;
-  bool needs_operator_ = false;  // More members were damaged than the cluster must tolerate.
+  bool needs_operator_ = false;     // More members were damaged than the cluster must tolerate.
+  bool checking_liveness_ = false;  // All damage is repaired, so elections need no operator.
   bool has_been_damaged_ = false;
   bool recovering_ = false;
   uint64_t closed_since_us_ = UINT64_MAX;

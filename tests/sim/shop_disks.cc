@@ -63,6 +63,7 @@ void ShopSimulation::stall_disks(uint64_t until_us) {
 // Runs on a quiescent cluster without other faults. Each condition lasts until its orders have
 // finished, so a cluster that only waits for its disks to recover fails (docs/protocol.md G12).
 void ShopSimulation::check_liveness_on_slow_disks() {
+  checking_liveness_ = true;
   const auto leader = [this]() -> Node& {
     for (auto& [address, node] : nodes_) {
       if (node.member != nullptr && node.replica().leading()) return node;

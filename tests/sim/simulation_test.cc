@@ -64,6 +64,16 @@ TEST(ShopSimulation, MemberRejoinsAfterItsSingleMemberLogIsMovedAway) {
   EXPECT_EQ(outcome.recovered, 0u);  // No new cluster was needed.
 }
 
+// This seed needs the operator early, and later has a slow election with a lagging member.
+TEST(ShopSimulation, SlowElectionAfterRecoveryNeedsNoOperator) {
+  Outcome outcome;
+  std::string trace;
+  (void)run_one(Workload::kShop, 168'171'575, 0.5, &trace, &outcome);
+  EXPECT_EQ(outcome.violation, "");
+  EXPECT_EQ(outcome.recovered, 1u);
+  EXPECT_NE(trace.find("a leader failure on slow disks"), std::string::npos);
+}
+
 TEST(Simulation, SameSeedGivesIdenticalTrace) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     std::string first;

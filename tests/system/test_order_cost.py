@@ -81,8 +81,13 @@ def wait_until(shop, condition):
 
 def rows_read(shop):
     """Returns the number of entries read so far, by table and index. Ends the sessions so that they report theirs."""
-    ended = sql(shop, "WITH session AS MATERIALIZED (SELECT pid FROM pg_stat_activity WHERE usename <> 'postgres') "
-                      "SELECT array_agg(pid) FROM session WHERE pg_terminate_backend(pid)")
+    # A session that has at most applied its settings has read nothing. Ending it would be a failed connect, after
+    # which the pool refuses requests for Pool::kConnectPauseMs.
+    ended = sql(shop, """
+        WITH session AS MATERIALIZED (
+          SELECT pid FROM pg_stat_activity
+          WHERE usename <> 'postgres' AND query <> '' AND query NOT LIKE 'SET statement_timeout = %; SET idle_in%')
+        SELECT array_agg(pid) FROM session WHERE pg_terminate_backend(pid)""")
     wait_until(shop, f"NOT EXISTS (SELECT FROM pg_stat_activity WHERE pid = ANY ('{ended or '{}'}'))")
     return json.loads(sql(shop, """
         SELECT json_object_agg(relation, rows) FROM (

@@ -21,7 +21,7 @@ def sample(seconds, process, pid):
         return None
 
 
-def trend(samples, resource, expected_per_second=0):
+def trend(samples, resource):
     """Compares the medians of the first and the last third of one service's samples, so that short peaks do not count.
 
     A restart frees what has leaked, so the samples of several processes are never flat.
@@ -30,5 +30,5 @@ def trend(samples, resource, expected_per_second=0):
     third = len(samples) // 3
     early, late = (statistics.median_low(getattr(each, resource) for each in part)
                    for part in (samples[:third], samples[-third:]))
-    allowed = GROWTH_MAX[resource] + round(expected_per_second * (samples[-third].seconds - samples[0].seconds))
+    allowed = GROWTH_MAX[resource]
     return Trend(early, late, allowed, late - early <= allowed and len({each.pid for each in samples}) == 1)

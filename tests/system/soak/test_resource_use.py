@@ -5,9 +5,9 @@ import pytest
 from resource_use import Sample, sample, trend
 
 
-def is_flat(resource, value_at, pid_at=lambda _: 1, **options):
+def is_flat(resource, value_at, pid_at=lambda _: 1):
     samples = [Sample(t, "payment", pid_at(t), 0, 0, 0)._replace(**{resource: value_at(t)}) for t in range(0, 1800, 2)]
-    return trend(samples, resource, **options).flat
+    return trend(samples, resource).flat
 
 
 def test_noise_and_peaks_are_flat():
@@ -25,11 +25,6 @@ def test_leak_at_every_other_fault_is_not_flat(resource):
 
 def test_restarts_do_not_hide_a_leak():
     assert not is_flat("memory_kib", lambda t: 100 * (t % 600), pid_at=lambda t: t // 600)
-
-
-def test_expected_growth_does_not_hide_a_leak():
-    assert is_flat("memory_kib", lambda t: 7 * t, expected_per_second=7)
-    assert not is_flat("memory_kib", lambda t: 9 * t, expected_per_second=7)
 
 
 def test_sample_counts_new_memory_and_descriptors():

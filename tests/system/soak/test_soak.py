@@ -26,8 +26,7 @@ LOAD = {"browse": (8, 4), "purchase": (8, 4), "ship": (1, 1), "refund": (1, 5),
         "import_books": (1, min(50, SECONDS / 12)), "back_up": (1, min(290, SECONDS / 4))}
 PEAK_START, HALF = SECONDS / 3, SECONDS / 2
 PEAK_ACTIVITIES = ("browse", "purchase", "ship", "refund")
-# Bounded data that still grows after 30 minutes: the counters of 50,000 buyers.
-EXPECTED_KIB_PER_ORDER = {"fraud": 2}
+PAST_ATTEMPTS = 250_000  # Exceeds each limit of fraud_detection::Counters::Config.
 
 
 def report(line):
@@ -35,6 +34,17 @@ def report(line):
     print(line, flush=True)
     with open(RESULTS / "report.txt", "a") as file:
         print(line, file=file)
+
+
+def add_past_attempts(platform):
+    """Stores three days of attempts by distinct buyers, which fill the fraud counters when that service restarts.
+
+    The counters grow until they are full, which would take a day at this load and could hide a leak.
+    """
+    sql(platform, f"""
+        INSERT INTO fraud.attempt (intent, order_key, card, email, address, network, recipient, at_ms, currency, amount_minor)
+        SELECT n, n, n, n, n, n, n, 1000 * (extract(epoch FROM now()) - n), {int.from_bytes(b"EUR", "big")}, 2000
+        FROM generate_series(1, {PAST_ATTEMPTS}) n""")
 
 
 def plan_faults(services, rng):
@@ -134,10 +144,9 @@ class Soak:
         report(f"{'process':14}kills" + "".join(f"{name:>28}" for name in resource_use.GROWTH_MAX))
         for name in sorted({each.process for each in self.samples}):
             samples = [each for each in self.samples if each.process == name and each.seconds >= HALF]
-            expected = {"memory_kib": EXPECTED_KIB_PER_ORDER.get(name, 0) * len(self.progress["purchase"]) / SECONDS}
             row = f"{name:14}{self.kills[name]:5}"
             for resource in resource_use.GROWTH_MAX:
-                trend = resource_use.trend(samples, resource, expected.get(resource, 0))
+                trend = resource_use.trend(samples, resource)
                 row += f"{trend.early} -> {trend.late} ({trend.allowed})".rjust(28)
                 if not trend.flat:
                     yield f"{resource} of {name} is not flat"
@@ -172,6 +181,7 @@ def test_shop_stays_consistent_and_does_not_leak(platform, monkeypatch, pytestco
     RESULTS.mkdir()
     try:
         platform.up()
+        add_past_attempts(platform)
         soak = Soak(platform, pytestconfig.getoption("seed"))
         soak.run()
         problems = [*soak.report_progress(), *soak.report_resources()]

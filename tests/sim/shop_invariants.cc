@@ -35,6 +35,11 @@ void ShopSimulation::check_invariants(Node& node) {
 void ShopSimulation::check_agreement(const Node& node) {
   const order_executor::OrderStateMachine& state_machine = node.replica().state_machine();
   if (node.replica().driver().applied() == 0) return;
+  // Until the database has its term, the first member shares its log with no one. If it loses that
+  // log, it creates another, which may have a different format.
+  const auto row = database_.members.find(node.id);
+  const bool has_recorded_term = row != database_.members.end() && row->second.term > 0;
+  if (node.id == database_.cluster.first_member && !has_recorded_term) return;
   const auto [state, first] =
       states_.emplace(state_machine.applied_index(), state_machine.state_hash());
   if (!first && state->second != state_machine.state_hash() && !may_fork_) {

@@ -74,6 +74,15 @@ TEST(ShopSimulation, SlowElectionAfterRecoveryNeedsNoOperator) {
   EXPECT_NE(trace.find("a leader failure on slow disks"), std::string::npos);
 }
 
+// In these seeds, the first member loses its log before it has recorded a term, and is upgraded.
+TEST(ShopSimulation, FirstMemberMayCreateItsLogAgainInANewerFormat) {
+  for (const uint64_t seed : {1'022'571u, 1'024'035u}) {
+    Outcome outcome;
+    (void)run_one(Workload::kShop, seed, 0.5, nullptr, &outcome);
+    EXPECT_EQ(outcome.violation, "") << seed;
+  }
+}
+
 TEST(Simulation, SameSeedGivesIdenticalTrace) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     std::string first;

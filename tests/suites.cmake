@@ -121,7 +121,7 @@ suite_test(NAME standalone SUITE standalone BUILDS apps bookstore_bench SERIAL
 foreach(name IN ITEMS image compose debian release)
   suite_test(NAME package_${name} SUITE packages BUILDS apps SERIAL
     PACKAGES python3-pytest python3-venv mmdebstrap systemd-container podman runc catatonit netavark aardvark-dns
-             iproute2 iptables
+             iproute2 iptables procps
     COMMAND ${pytest} tests/system/deploy/test_${name}.py)
 endforeach()
 suite_test(NAME source_build SUITE dist SERIAL PACKAGES python3-pytest mmdebstrap podman runc netavark

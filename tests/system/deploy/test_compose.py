@@ -22,7 +22,7 @@ from images import podman
 pytestmark = pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(images.unavailable_reason()))
 
 BLOCKS = re.findall(r"^```sh\n(.*?)^```", (ROOT / "docs/deploy/compose.md").read_text(), re.DOTALL | re.MULTILINE)
-(DOCKER_UP, PODMAN_UP, BUY, INSPECT, TOKEN_AND_IMPORT, DUMP, RENEW, TRUST_PROXY, DOWN, DELETE) = BLOCKS
+(DOCKER_UP, PODMAN_UP, BUY, ARP_NOTIFY, INSPECT, TOKEN_AND_IMPORT, DUMP, RENEW, TRUST_PROXY, DOWN, DELETE) = BLOCKS
 PROJECT = "bookstore"
 FILES = ["compose.yaml", "compose.settings.yaml", "compose.stripe.yaml", "compose.mail.yaml"]
 
@@ -155,6 +155,7 @@ def compose(request, built, tmp_path_factory):
                                                 stdout=subprocess.PIPE))
         holder.stdout.readline()
         shop = Shop(folder, holder.pid, client)
+        shop.run(ARP_NOTIFY)
         if request.param is docker_compose:
             stack.enter_context(docker_api(shop))
         shop.run(f"{DELETE.strip()} 2>/dev/null", check=False)  # the remains of an interrupted run
@@ -243,6 +244,17 @@ def test_killed_services_are_restarted_and_sales_resume(compose):
     for name, pid in killed.items():
         wait_for(f"restart of {name}", lambda: containers()[name]["State"]["Pid"] not in (0, pid))
     compose.run(BUY)
+
+
+def test_names_resolve_after_the_bridge_gets_a_port_with_a_lower_mac_address(compose):
+    """A bridge takes its ports' lowest address. A container can still use that of its own port, so two are added."""
+    bridge = podman("network", "inspect", "--format={{.NetworkInterface}}", f"{PROJECT}_default").stdout.strip()
+    postgres = containers()["postgres"]["Id"]
+    with contextlib.ExitStack() as stack:
+        for port in 2, 1:
+            compose.run(f"ip link add port{port} address 02:00:00:00:00:0{port} master {bridge} type veth")
+            stack.callback(compose.run, f"ip link delete port{port}")
+            podman("exec", "--env=RES_OPTIONS=attempts:1", postgres, "getent", "ahostsv4", "payment.")
 
 
 def test_forwarded_address_is_ignored_by_default(compose):

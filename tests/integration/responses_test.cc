@@ -238,7 +238,7 @@ TEST_F(Responses, OrderEndpointsAgreeAndCustomerRoutesRequireToken) {
   EXPECT_EQ(text_of(mine, "/items/0/id"), id);
   EXPECT_THAT(mine.body, HasSubstr("\"shipping_address\""));
   EXPECT_EQ(send("POST", "/v1/orders/" + id + "/cancel").status, 401);
-  EXPECT_EQ(text_of(send("POST", "/v1/orders/" + id + "/cancel", customer), "/fulfillment/status"),
+  EXPECT_EQ(text_of(send("POST", "/v1/orders/" + id + "/cancel", customer), "/fulfilment/status"),
             "canceled");
 }
 

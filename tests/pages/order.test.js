@@ -100,7 +100,7 @@ test('a cancellation during the execution is retried until the order is paid', a
   const { page, update } = await openOrder(t, { status: 'executing' });
   let executing = true;
   await page.route(`**/v1/orders/${ID}/cancel`, (route) => route.fulfill(executing
-    ? { status: 409, json: { code: 'order_executing', status: 409, retryable: true } } : { json: update({ fulfillment: { status: 'canceled' } }) }));
+    ? { status: 409, json: { code: 'order_executing', status: 409, retryable: true } } : { json: update({ fulfilment: { status: 'canceled' } }) }));
   await page.getByRole('button', { name: 'Cancel this order' }).click();
   await page.getByRole('button', { name: 'Yes, cancel it' }).click();
   await page.getByText('We are still trying').waitFor();

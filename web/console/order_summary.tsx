@@ -16,7 +16,7 @@ export function OrderSummary({ order }: { order: Order }) {
   const fulfilment = useResource<Fulfilment>(`/admin/v1/orders/${order.id}/fulfilment`, { enabled: status === 'completed' }).data;
   return (
     <section className="order-summary" aria-label="Order summary">
-      <p><b>{fulfilment?.trial ? 'Trial order' : statusText(status, order.fulfillment?.status)}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
+      <p><b>{fulfilment?.trial ? 'Trial order' : statusText(status, order.fulfilment)}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
       <PayUntil order={order} />
       <ul>{lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
       <OrderPrices order={order} />

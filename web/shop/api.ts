@@ -27,8 +27,8 @@ export type OwnOrder = Order & Required<Pick<Order, 'totals' | 'lines'>>;
 export const isOwn = (order: Order): order is OwnOrder => 'lines' in order;
 
 // Returns the status to show. For a completed order, it includes what has happened since the payment.
-export function stageOf({ status, fulfillment }: Pick<Order, 'status' | 'fulfillment'>) {
-  const later = (['partly_shipped', 'shipped', 'canceled'] as const).find((name) => name === fulfillment?.status);
+export function stageOf({ status, fulfilment }: Pick<Order, 'status' | 'fulfilment'>) {
+  const later = (['partly_shipped', 'shipped', 'canceled'] as const).find((name) => name === fulfilment?.status);
   return status === 'completed' ? later ?? status : status;
 }
 

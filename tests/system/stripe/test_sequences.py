@@ -121,7 +121,7 @@ class Sequence:
                 (may_be_rejected and order["status"] == "rejected")), where
         if order["status"] == "completed":  # Nothing is shipped, so every cancellation must succeed (B7).
             assert self.is_canceled == (self.kind in ("cancel_at_once", "cancel_paid")), where
-            assert order["fulfillment"]["status"] == ("canceled" if self.is_canceled else "ready_to_ship"), where
+            assert order["fulfilment"]["status"] == ("canceled" if self.is_canceled else "unshipped"), where
 
 
 def differences(shop):

@@ -52,8 +52,9 @@ TEST_F(PackingRoutesTest, CompletedOrdersAppearInListsDocumentsAndExport) {
   const std::string day(page.at("items").at(0).at("created_at").as_string().subview(0, 10));
   const std::string days = "from=" + day + "&to=9999-12-31";
   EXPECT_THAT(read("sales/export?" + days).body, HasSubstr(first + ",,,GB,GB,7,24.28,1.70,25.98"));
-  EXPECT_EQ(read_json("orders?fulfilment=unshipped&" + days).at("items").at(1).at("fulfilment"),
-            "unshipped");
+  EXPECT_EQ(
+      read_json("orders?fulfilment=unshipped&" + days).at_pointer("/items/1/fulfilment/status"),
+      "unshipped");
   EXPECT_THAT(read("orders?to=" + day).body, HasSubstr(first));
   EXPECT_TRUE(read_json("orders?to=2020-01-01").at("items").as_array().empty());
 }

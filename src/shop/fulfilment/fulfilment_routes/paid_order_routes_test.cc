@@ -26,13 +26,13 @@ TEST_F(PaidOrderRoutesTest, RepeatedCancelRefundsAndRestocksOnce) {
   for (int times = 0; times < 2; ++times) {
     const http::Response response = call("POST", ada_, "/cancel");
     EXPECT_EQ(response.status, 200) << response.body;
-    EXPECT_THAT(response.body, HasSubstr(R"("fulfillment":{"status":"canceled"})"));
+    EXPECT_THAT(response.body, HasSubstr(R"("fulfilment":{"status":"canceled"})"));
   }
   EXPECT_EQ(count_rows("orders.refund"), 1);
   EXPECT_EQ(stock(), stock_before + 2);
   EXPECT_THAT(call("GET", ada_, "/fulfilment").body,
               HasSubstr(R"("minor":2598},"status":"pending")"));
-  EXPECT_THAT(listed_orders(), HasSubstr(R"("fulfillment":{"status":"canceled"})"));
+  EXPECT_THAT(listed_orders(), HasSubstr(R"("fulfilment":{"status":"canceled"})"));
 }
 
 TEST_F(PaidOrderRoutesTest, RefundWithoutMoneyIsNotListed) {
@@ -46,9 +46,9 @@ TEST_F(PaidOrderRoutesTest, CancelAfterFirstShipmentIsTooLate) {
   ship_one_copy(ada_);
   EXPECT_EQ(code(call("POST", ada_, "/cancel")), "too_late_to_cancel");
   EXPECT_EQ(count_rows("orders.refund"), 0);
-  EXPECT_THAT(listed_orders(), HasSubstr(R"("fulfillment":{"status":"partly_shipped"})"));
+  EXPECT_THAT(listed_orders(), HasSubstr(R"("fulfilment":{"status":"partly_shipped"})"));
   ship_one_copy(ada_);
-  EXPECT_THAT(call("GET", ada_, "").body, HasSubstr(R"("fulfillment":{"status":"shipped"})"));
+  EXPECT_THAT(call("GET", ada_, "").body, HasSubstr(R"("fulfilment":{"status":"shipped"})"));
 }
 
 TEST_F(PaidOrderRoutesTest, BuyerSeesTrackingButNeitherRefundReasonNorFailure) {

@@ -26,7 +26,7 @@ constexpr api::Route kGetOrder{
     .description =
         "Returns the current state of an order. Without the token of the order's customer, the "
         "response has only the status: `id`, `version`, `status`, the two times, `payment.status`, "
-        "`fulfillment` and `links`. Responses must not be cached.\n\n"
+        "`fulfilment` and `links`. Responses must not be cached.\n\n"
         "To long-poll, send `Prefer: wait=N` (at most 30 seconds). The response is then delayed "
         "until the order is final, is in review or needs attention. With `If-None-Match`, it is "
         "delayed until the order changes instead. When the wait expires, the request returns the "
@@ -124,7 +124,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
   if (order.damaged) object["damaged"] = true;
   object["created_at"] = base::format_rfc3339(order.created_at_ms);
   object["updated_at"] = base::format_rfc3339(order.updated_at_ms);
-  object["fulfillment"] = {{"status", checkout::fulfillment_status(order.state, order.fulfilment)}};
+  object["fulfilment"] = {{"status", checkout::fulfilment_status(order.state, order.fulfilment)}};
   checkout::add_totals(object, order.lines, order.total, order.terms);
   object["lines"] = std::move(lines);
   object["shipping_address"] = destination_json(order.destination);
@@ -297,7 +297,7 @@ constexpr api::Route kCancelOrder{
     .description =
         "Cancels an order until its first shipment. Before its execution, the card is not charged. "
         "A completed order is refunded in full and restocked; its `status` stays `completed` and "
-        "its `fulfillment.status` becomes `canceled`. An order that awaits its payment ends as "
+        "its `fulfilment.status` becomes `canceled`. An order that awaits its payment ends as "
         "`rejected` with the reason `payment_abandoned`, so that its key can be used again. Only "
         "the customer who placed the order can cancel it. The request is idempotent, and its body "
         "is ignored.",

@@ -1,5 +1,6 @@
 #include "checkout/api/response.h"
 
+#include "absl/strings/str_replace.h"
 #include "api/problem_kinds.h"
 #include "base/check.h"
 #include "causality/vector_clock.h"
@@ -116,13 +117,13 @@ std::string order_path(const ids::OrderId& order_id) {
   return "/v1/orders/" + order_id.value;
 }
 
-std::string_view fulfillment_status(orders::State state, std::string_view fulfilment) {
+std::string_view fulfilment_status(orders::State state, std::string_view fulfilment) {
   switch (state) {
     case orders::State::kExecuting:
     case orders::State::kNeedsAttention:
       return "in_progress";
     case orders::State::kCompleted:
-      return fulfilment == "unshipped" ? "ready_to_ship" : fulfilment;
+      return fulfilment;
     case orders::State::kRejected:
     case orders::State::kFailed:
     case orders::State::kCanceled:
@@ -141,7 +142,7 @@ std::string order_body(const orders::Order& order, Audience audience) {
   body["created_at"] = base::format_rfc3339(order.created_at_ms);
   body["updated_at"] = base::format_rfc3339(order.updated_at_ms);
   body["payment"] = payment(order);
-  body["fulfillment"] = {{"status", fulfillment_status(order.state, order.fulfilment)}};
+  body["fulfilment"] = {{"status", fulfilment_status(order.state, order.fulfilment)}};
   body["shipping_class"] = orders::to_text(order.shipping_class);
   add_totals(body, order.lines, order.total, order.terms);
   body["lines"] = lines_json(order.lines, order.total.currency);
@@ -164,7 +165,7 @@ std::string order_body_for(const orders::Order& order, std::string_view viewer_i
   body["created_at"] = base::format_rfc3339(order.created_at_ms);
   body["updated_at"] = base::format_rfc3339(order.updated_at_ms);
   body["payment"] = {{"status", payment(order).at("status")}};
-  body["fulfillment"] = {{"status", fulfillment_status(order.state, order.fulfilment)}};
+  body["fulfilment"] = {{"status", fulfilment_status(order.state, order.fulfilment)}};
   body["links"] = {{"self", order_path(order.id)}};
   return json::write(body);
 }
@@ -181,6 +182,8 @@ Response stored_response(int status, std::string body, const ids::OrderId& order
                     {{"Content-Type", is_order ? "application/json" : "application/problem+json"}},
                     std::move(body)};
   if (!is_order) return response;
+  // The release candidate of 1.0 stored this spelling. Only a field name can match.
+  absl::StrReplaceAll({{R"("fulfillment":)", R"("fulfilment":)"}}, &response.body);
   const auto parsed = json::parse(response.body, {.max_bytes = response.body.size()});
   const json::Value* version =
       parsed.ok() && parsed->is_object() ? parsed->get_object().if_contains("version") : nullptr;

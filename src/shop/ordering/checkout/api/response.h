@@ -28,9 +28,9 @@ Response lost_order_response(const ids::OrderId& order_id, std::string trace_id)
 // card tester when orders pass unchecked.
 enum class Audience { kCustomer, kOperator };
 
-// Returns the API's `fulfillment.status`. `fulfilment` is that of orders::Order, and the result may
+// Returns the API's `fulfilment.status`. `fulfilment` is that of orders::Order, and the result may
 // be a view of it.
-std::string_view fulfillment_status(orders::State state, std::string_view fulfilment);
+std::string_view fulfilment_status(orders::State state, std::string_view fulfilment);
 
 // Returns the order's JSON with all details. Only for the order's customer.
 std::string order_body(const orders::Order& order, Audience audience = Audience::kCustomer);
@@ -45,7 +45,7 @@ std::string order_path(const ids::OrderId& order_id);
 
 // Returns a 202 response with Location, ETag and Retry-After headers.
 Response order_response(const orders::Order& order);
-// Rebuilds a stored response. The body is unchanged and the headers are derived from it.
+// Rebuilds a stored response. The body keeps its values, and the headers are derived from it.
 Response stored_response(int status, std::string body, const ids::OrderId& order_id);
 // Appends `customer_token`, the bearer token that identifies a returning shopper, to the body of a
 // 200 or 202 response. Does nothing for other responses or an empty token. The token is never

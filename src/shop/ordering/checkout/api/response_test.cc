@@ -41,7 +41,7 @@ TEST(OrderBody, RendersAllFields) {
             R"({"id":"ord_01J0000000000000000000000A","version":3,"status":"accepted",)"
             R"("created_at":"2026-09-21T14:13:20.000Z","updated_at":"2026-09-21T14:13:20.250Z",)"
             R"("payment":{"status":"authorised","brand":"visa","last4":"4242"},)"
-            R"("fulfillment":{"status":"not_started"},"shipping_class":"standard",)"
+            R"("fulfilment":{"status":"not_started"},"shipping_class":"standard",)"
             R"("totals":{"items":{"currency":"EUR","minor":2829},)"
             R"("discount":{"currency":"EUR","minor":0},)"
             R"("delivery":{"currency":"EUR","minor":0},"tax":{"currency":"EUR","minor":0},)"
@@ -83,7 +83,7 @@ TEST(OrderBody, ShowsOnlyStatusToAnyoneButItsCustomer) {
   const std::string status_only =
       R"({"id":"ord_01J0000000000000000000000A","version":3,"status":"failed",)"
       R"("created_at":"2026-09-21T14:13:20.000Z","updated_at":"2026-09-21T14:13:20.250Z",)"
-      R"("payment":{"status":"not_charged"},"fulfillment":{"status":"canceled"},)"
+      R"("payment":{"status":"not_charged"},"fulfilment":{"status":"canceled"},)"
       R"("links":{"self":"/v1/orders/ord_01J0000000000000000000000A"}})";
   EXPECT_EQ(order_body_for(order, ""), status_only) << "an order without a customer has no owner";
   order.customer_id = "cus_ada";
@@ -100,20 +100,20 @@ TEST(OrderBody, StatusOfLostOrderShowsThatItWasCharged) {
   EXPECT_THAT(order_body_for(order, ""), ::testing::HasSubstr(R"({"status":"captured"})"));
 }
 
-TEST(OrderBody, DerivesPaymentAndFulfillmentStatusFromState) {
+TEST(OrderBody, DerivesPaymentAndFulfilmentStatusFromState) {
   const auto axes = [](orders::State state) {
     orders::Order order = an_order();
     order.state = state;
     const auto body = json::parse(order_body(order));
     return std::string(body->at("payment").at("status").as_string()) + " " +
-           std::string(body->at("fulfillment").at("status").as_string());
+           std::string(body->at("fulfilment").at("status").as_string());
   };
   EXPECT_EQ(axes(orders::State::kReceived), "not_started not_started");
   EXPECT_EQ(axes(orders::State::kInReview), "authorised not_started");
   EXPECT_EQ(axes(orders::State::kSubmitting), "authorised not_started");
   EXPECT_EQ(axes(orders::State::kExecuting), "in_progress in_progress");
   EXPECT_EQ(axes(orders::State::kNeedsAttention), "in_progress in_progress");
-  EXPECT_EQ(axes(orders::State::kCompleted), "captured ready_to_ship");
+  EXPECT_EQ(axes(orders::State::kCompleted), "captured unshipped");
   EXPECT_EQ(axes(orders::State::kFailed), "not_charged canceled");
   EXPECT_EQ(axes(orders::State::kRejected), "not_charged canceled");
   EXPECT_EQ(axes(orders::State::kCanceled), "not_charged canceled");
@@ -138,6 +138,12 @@ TEST(OrderResponse, HasLocationETagAndRetryAfter) {
               IsSupersetOf({Pair("Location", "/v1/orders/ord_01J0000000000000000000000A"),
                             Pair("ETag", "\"3\""), Pair("Retry-After", "1"),
                             Pair("Content-Type", "application/json")}));
+}
+
+TEST(StoredResponse, OfReleaseCandidateGetsCurrentFieldName) {
+  const std::string rest = R"({"status":"not_started"},"title":"\"fulfillment\": a study"})";
+  EXPECT_EQ(stored_response(202, R"({"fulfillment":)" + rest, an_order().id).body,
+            R"({"fulfilment":)" + rest);
 }
 
 TEST(StoredResponse, EqualsOriginalResponse) {

@@ -43,7 +43,7 @@ test('the total and filter counts come from a single request', async (t) => {
   await page.route('**/v1/books?*', async (route) => {
     requests.push(route.request().url());
     const response = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...response, total: 98765, counts: { language: [['en', 60000], ['fr', 5]], subject: [], max_price: [[1000, 12]], in_stock: [] } } });
+    await route.fulfill({ json: { ...response, total: 98765, counts: { language: [{ value: 'en', count: 60000 }, { value: 'fr', count: 5 }], subject: [], max_price: [{ value: '1000', count: 12 }], in_stock: [] } } });
   });
   await page.goto('/');
   await page.getByText('98,765 books').waitFor();

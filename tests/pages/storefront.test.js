@@ -21,7 +21,7 @@ test('the home page shows the introduction and highlights until the list is filt
   const page = await visit(t, '/', { before: (empty) => Promise.all([
     amend(empty, '**/v1/shop', () => ({ introduction: { de: 'Willkommen', en: 'Welcome in' } })),
     amend(empty, '**/v1/highlights?*', ({ new_books }) => ({ picks: new_books.slice(0, 2), bestsellers: [] })),
-    amend(empty, '**/v1/books?*', () => ({ counts: { language: [['und', 9], ['en', 5]] } })),
+    amend(empty, '**/v1/books?*', () => ({ counts: { language: [{ value: 'und', count: 9 }, { value: 'en', count: 5 }] } })),
   ]) });
   await page.getByText('Welcome in').waitFor();
   await region(page, 'Our picks').waitFor();

@@ -6,7 +6,7 @@ const UNPAID = {
   needs_attention: 'Needs attention', in_review: 'To review', awaiting_payment: 'Awaiting payment', rejected: 'Declined', failed: 'Failed', canceled: 'Canceled',
 };
 
-export function statusText(state: Schema<'OrderState'>, fulfilment?: Schema<'OrderFulfilment'>): string {
+export function statusText(state: Schema<'OrderStatus'>, fulfilment?: Schema<'OrderFulfilment'>): string {
   if (state === 'completed') return PAID[fulfilment?.status as keyof typeof PAID] ?? PAID.unshipped;
   return UNPAID[state as keyof typeof UNPAID] ?? 'Processing';
 }

@@ -36,7 +36,7 @@ function Subjects() {
   useEffect(() => {
     let mounted = true;
     readBooks(new URLSearchParams({ limit: '1' }))
-      .then(({ counts }) => mounted && setSubjects(counts?.subject?.map(([subject]) => `${subject}`) ?? []), () => {});
+      .then(({ counts }) => mounted && setSubjects(counts?.subject?.map(({ value }) => value) ?? []), () => {});
     return () => { mounted = false; };
   }, []);
   return (

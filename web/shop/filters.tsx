@@ -1,6 +1,6 @@
 // The search filters, with the number of matching books for each value.
 import { useEffect, useRef, useState } from 'react';
-import type { BookPage } from './api';
+import type { BookPage, FilterCounts } from './api';
 import { t } from './messages';
 import { LOCALE } from '../shared/locale';
 import { Link } from '../shared/router';
@@ -11,8 +11,7 @@ function Filter({ name, page, query, currency }: QueryProps & { name: string; pa
   const clickedValue = useRef<string>();
   const current = query.get(name);
   const books = page.total ?? page.items.length;
-  const counts: Record<string, (string | number)[][]> = page.counts ?? {};
-  const shown = (counts[name] ?? []).map(([value, count]) => [`${value}`, +count] as const)
+  const shown = (page.counts?.[name as keyof FilterCounts] ?? []).map(({ value, count }) => [value, count] as const)
     // Hide values that match all books or none.
     .filter(([value, count]) => value === current || (count > 0 && count < books))
     .sort(([a], [b]) => +(a === 'und') - +(b === 'und'));  // The unknown language is last.

@@ -63,7 +63,8 @@ def test_pages_of_grouped_list_have_each_work_once(get, sort, expected):
     while cursor := pages[-1]["next_cursor"]:
         pages.append(get(**parameters, cursor=cursor))
     assert [book for page in pages for book in ids(page["items"])] == expected.split()
-    assert pages[0]["total"] == 6 and pages[0]["counts"]["condition"] == [["new", 6], ["used", 1]]
+    assert pages[0]["total"] == 6
+    assert pages[0]["counts"]["condition"] == [{"value": "new", "count": 6}, {"value": "used", "count": 1}]
 
 
 def test_filter_selects_offer_of_work(get):

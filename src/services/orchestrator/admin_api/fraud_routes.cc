@@ -121,7 +121,7 @@ constexpr api::Route kSetFraudLabel{
     .scope = operators::kOrders,
     .audit = "fraud_label.set",
     .parameters = {{"id", "OrderId"}},
-    .body = {"NewFraudLabel"},
+    .body = {"FraudLabelInput"},
     .responses = {{200, "The label is stored.", "FraudLabelReport"},
                   {409,
                    "The order is anonymised or too old, or a review would replace its fraud label "
@@ -236,7 +236,7 @@ constexpr api::Route kImportFraudLabels{
     .summary = "Import labels from CSV",
     .description =
         "Imports a CSV file of up to 4 MiB and 5,000 labels with the columns `order_id`, `label`, "
-        "`source` and optionally `known_at`, as in `NewFraudLabel`. The rules of `setFraudLabel` "
+        "`source` and optionally `known_at`, as in `FraudLabelInput`. The rules of `setFraudLabel` "
         "apply to each line. Other columns are ignored. If a line is invalid, nothing is stored.",
     .scope = operators::kOrders,
     .audit = "fraud_label.import",
@@ -321,7 +321,7 @@ constexpr api::Route kPutListEntry{
     .dispatch = api::Dispatch::kNone,
     .parameters = {{"list", R"({"type": "string", "enum": ["block", "allow"]})"},
                    {"subject", "FraudSubject"}},
-    .body = {"NewFraudListEntry"},
+    .body = {"FraudListEntryInput"},
     .responses = {{200, "The stored entry.", "FraudListEntry"},
                   {409,
                    "The order has no stored assessment or no such subject, the entry would lift or "

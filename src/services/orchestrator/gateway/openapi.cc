@@ -96,7 +96,7 @@ json::Object describe_content(std::string_view schema, api::Names media) {
   json::Object content;
   for (const std::string_view type : media) {
     json::Object& form = member_object(content, type);
-    if (type == "application/octet-stream") {
+    if (type == "application/octet-stream" || type.starts_with("image/")) {
       form["schema"] = json::Object{{"type", "string"}, {"format", "binary"}};
     } else if (type.starts_with("text/") && type != "text/event-stream") {
       form["schema"] = describe_schema("string");
@@ -188,8 +188,8 @@ json::Object describe_operation(const api::Route& route) {
   json::Object operation{{"operationId", route.id}, {"summary", route.summary}};
   operation["tags"].emplace_array().emplace_back(route.tag);
   if (!route.description.empty()) operation["description"] = route.description;
+  json::Array& security = operation["security"].emplace_array();
   if (route.caller != api::Caller::kAnyone) {
-    json::Array& security = operation["security"].emplace_array();
     if (route.caller == api::Caller::kCustomerOrAnyone) security.push_back(json::Object());
     security.push_back(
         json::Object{{route.is_for_operators() ? "operator" : "customer", json::Array()}});

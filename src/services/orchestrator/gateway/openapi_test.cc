@@ -131,6 +131,22 @@ TEST(OpenApi, ReferencesOnlyNamedComponents) {
   });
 }
 
+// Client generators wrap a value of several types in a class, and then reject the plain value.
+TEST(OpenApi, NoSchemaHasSeveralTypesBesidesNull) {
+  const json::Value null_schema = json::Object{{"type", "null"}};
+  visit_all(document(), [&](const json::Value& value) {
+    for (const char* keyword : {"type", "anyOf", "oneOf"}) {
+      const json::Value* types =
+          value.is_object() ? value.get_object().if_contains(keyword) : nullptr;
+      if (types == nullptr || !types->is_array()) continue;
+      const auto is_not_null = [&](const json::Value& type) {
+        return type != "null" && type != null_schema;
+      };
+      EXPECT_EQ(std::ranges::count_if(types->get_array(), is_not_null), 1) << json::write(value);
+    }
+  });
+}
+
 TEST(OpenApi, EveryOperationListsCommonServerResponses) {
   visit_operations([&](const std::string& where, const json::Value& operation) {
     std::set<std::string> codes;
@@ -222,7 +238,6 @@ TEST(OpenApi, OrderStatesMatchCode) {
   std::set<std::string> states;
   for (const orders::State state : orders::kStates) states.emplace(orders::to_text(state));
   EXPECT_THAT(texts(schema("OrderStatus").at("enum")), ContainerEq(states));
-  EXPECT_THAT(texts(schema("OrderState").at("enum")), ContainerEq(states));
 }
 
 TEST(OpenApi, OrderMatchesSchema) {

@@ -50,8 +50,9 @@ TEST_F(BookRoutesTest, FiltersApplyAndPersistInNextLink) {
 
 TEST_F(BookRoutesTest, OnlyFirstPageIncludesFilterCounts) {
   const http::Response first = get("/v1/books");
-  EXPECT_THAT(first.body, HasSubstr(R"("total":2,"counts":{"language":[["en",1],["es",1]],)"));
-  EXPECT_THAT(first.body, HasSubstr(R"("in_stock":[["true",2]]})"));
+  EXPECT_THAT(first.body, HasSubstr(R"("total":2,"counts":{"language":)"
+                                    R"([{"value":"en","count":1},{"value":"es","count":1}],)"));
+  EXPECT_THAT(first.body, HasSubstr(R"("in_stock":[{"value":"true","count":2}]})"));
   EXPECT_THAT(get("/v1/books?cursor=dune").body, Not(HasSubstr("counts")));
   EXPECT_THAT(get("/v1/books?page=2").body, Not(HasSubstr("counts")));
 }

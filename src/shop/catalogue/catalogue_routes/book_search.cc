@@ -5,6 +5,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "absl/strings/str_cat.h"
 #include "api/request_headers.h"
 #include "base/bytes.h"
 #include "base/status.h"
@@ -39,21 +40,26 @@ struct BookPage {
   bool more_matches = false;
 };
 
+json::Object filter_count_json(std::string_view value, int64_t books) {
+  return {{"value", value}, {"count", books}};
+}
+
 template <class Value>
-json::Array pairs(const catalogue::FacetCounts::CountsByValue<Value>& counts) {
+json::Array filter_counts_json(const catalogue::FacetCounts::CountsByValue<Value>& counts) {
   json::Array array;
-  for (const auto& [value, books] : counts) array.push_back(json::Array{value, books});
+  for (const auto& [value, books] : counts)
+    array.push_back(filter_count_json(absl::StrCat(value), books));
   return array;
 }
 
 // The keys are the names of the filters' query parameters.
 json::Object counts_json(const catalogue::FacetCounts& counts) {
-  return {{"language", pairs(counts.languages)},
-          {"subject", pairs(counts.subjects)},
-          {"binding", pairs(counts.bindings)},
-          {"condition", pairs(counts.conditions)},
-          {"max_price", pairs(counts.prices)},
-          {"in_stock", json::Array{json::Array{"true", counts.in_stock}}}};
+  return {{"language", filter_counts_json(counts.languages)},
+          {"subject", filter_counts_json(counts.subjects)},
+          {"binding", filter_counts_json(counts.bindings)},
+          {"condition", filter_counts_json(counts.conditions)},
+          {"max_price", filter_counts_json(counts.prices)},
+          {"in_stock", json::Array{filter_count_json("true", counts.in_stock)}}};
 }
 
 json::Object work_json(const catalogue::WorkSummary& work, const std::string& currency) {

@@ -111,7 +111,8 @@ TEST_F(BookSearchTest, FilterCountsCoverUnfilteredResults) {
   EXPECT_EQ(get_json("q=sea&limit=1").at("total"), 3);
   const json::Value spanish = get_json("q=sea&language=es");
   EXPECT_EQ(spanish.at("total"), 1);
-  EXPECT_EQ(spanish.at("counts").at("language"), *json::parse(R"([["en",2],["es",1]])"))
+  EXPECT_EQ(spanish.at("counts").at("language"),
+            *json::parse(R"([{"value":"en","count":2},{"value":"es","count":1}])"))
       << "matches in other languages are counted too";
 }
 

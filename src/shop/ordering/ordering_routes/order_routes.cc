@@ -110,7 +110,7 @@ constexpr api::Route kListOrders{
         "longest comes first. Otherwise the newest order comes first.",
     .scope = operators::kRead,
     .audit = "order.list",
-    .parameters = {{"state", "OrderState", "Returns only orders in this state."},
+    .parameters = {{"state", "OrderStatus", "Returns only orders in this state."},
                    {"fulfilment", R"({"type": "string", "enum": ["unshipped", "partly_shipped",
          "shipped", "canceled"]})",
                     "Returns only completed orders with this fulfilment status."},

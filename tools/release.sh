@@ -8,23 +8,28 @@ source "$ROOT/tools/log.sh"
 
 VERSION=$(sed -n 's/^project(bookstore VERSION \([^ ]*\).*/\1/p' "$ROOT/CMakeLists.txt")
 readonly VERSION CHART=$ROOT/deploy/helm/bookstore
+readonly CHANGELOG=${RELEASE_CHANGELOG:-$ROOT/CHANGELOG.md} # Tests replace it.
 
 usage() {
   cat <<'TEXT'
 Usage: tools/release.sh STEP
   version                          Print the version, which CMakeLists.txt defines.
   check [TAG]                      Check that the chart, the changelog and TAG have that version.
+                                   With TAG, the changelog must also have its release date.
   packages DIR [OPTION...]         Build the Debian packages, with options of `./bookstore package`.
   images DIR REGISTRY [OPTION...]  Build and push both images, with options of `podman build`.
   chart DIR REGISTRY [OPTION...]   Pack and push the chart, with options of `helm push`.
   publish DIR                      Write SHA256SUMS and create the GitHub release.
 DIR collects the files of the release. REGISTRY is HOST/OWNER.
+The steps that push or publish fail while the version is unreleased.
 TEXT
 }
 
 usage_error() { usage >&2 && exit 64; }
 
-changelog_entry() { awk -v version="$VERSION" '/^## / { inside = $2 == version; next } inside' "$ROOT/CHANGELOG.md"; }
+changelog_entry() { awk -v version="$VERSION" '/^## / { inside = $2 == version; next } inside' "$CHANGELOG"; }
+
+changelog_date() { awk -v version="$VERSION" '/^## / && $2 == version && $3 == "-" { print $4 }' "$CHANGELOG"; }
 
 step_version() { echo "$VERSION"; }
 
@@ -35,7 +40,10 @@ step_check() {
   for field in version appVersion; do
     grep -qxF "$field: $VERSION" "$CHART/Chart.yaml" || die "Chart.yaml needs '$field: $VERSION'"
   done
-  [[ -n $(changelog_entry) ]] || die "CHANGELOG.md needs the section '## $VERSION'"
+  [[ -n $(changelog_entry) && $(changelog_date) =~ ^(Unreleased|[0-9]{4}-[0-9]{2}-[0-9]{2})$ ]] ||
+    die "CHANGELOG.md needs the section '## $VERSION - Unreleased' or '## $VERSION - YYYY-MM-DD'"
+  [[ $# == 0 || $(changelog_date) != Unreleased ]] ||
+    die "CHANGELOG.md marks $VERSION as unreleased; replace 'Unreleased' with the date of the release"
 }
 
 step_packages() {
@@ -86,6 +94,7 @@ case ${1-} in
   images | chart) (($# >= 3)) || usage_error ;;
   *) usage_error ;;
 esac
+case $1 in images | chart | publish) step_check "v$VERSION" ;; esac
 WORK=$(mktemp -d)
 trap 'rm -rf -- "$WORK"' EXIT
 "step_$1" "${@:2}"

@@ -4,12 +4,16 @@
     protos.binpb.gz  the descriptors of proto/
     openapi.json.gz  the response of /openapi.json
     state.tar.xz     a state folder with throwaway keys, its database.dump, and its orders in orders.json
+
+An existing record is not overwritten.
 """
+import argparse
 import contextlib
 import gzip
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
@@ -122,20 +126,44 @@ def record_state(shop, database, archive):
                        cwd=shop.state, check=True)
 
 
-def main():
-    version = subprocess.check_output([ROOT / "tools/release.sh", "version"], text=True)
-    folder = RELEASES / version.rsplit(".", 1)[0]
-    folder.mkdir(parents=True, exist_ok=True)
+def record_openapi(shop, folder):
+    response = call(shop, "GET", "/openapi.json")
+    expect(200, response)
+    (folder / "openapi.json.gz").write_bytes(gzip.compress(response.text.encode(), mtime=0))
+
+
+def record_all(shop, folder):
     subprocess.run([PINNED, "buf", "build", ROOT / "proto", "--exclude-source-info", "-o", folder / "protos.binpb.gz"],
                    check=True)
     with contextlib.ExitStack() as stack:
         server = DatabaseServer(pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())))
         stack.callback(server.stop)
-        shop = stack.enter_context(contextlib.contextmanager(temporary_platform)())
+        stack.callback(shop.run, "down", check=False)
         shop.up("--database", server.template, *(f"--set={setting}" for setting in SETTINGS))
-        (folder / "openapi.json.gz").write_bytes(gzip.compress(call(shop, "GET", "/openapi.json").text.encode(), mtime=0))
+        record_openapi(shop, folder)
         record_state(shop, server.template, folder / "state.tar.xz")
 
 
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--candidate-openapi", action="store_true",
+                        help="replace only the OpenAPI document of MAJOR.MINOR-rc, until MAJOR.MINOR is recorded")
+    arguments = parser.parse_args()
+    version = subprocess.check_output([ROOT / "tools/release.sh", "version"], text=True)
+    folder = RELEASES / version.rsplit(".", 1)[0]
+    if folder.exists():
+        sys.exit(f"{folder} is already recorded; delete it only if that version is unreleased")
+    with contextlib.contextmanager(temporary_platform)() as shop:
+        if arguments.candidate_openapi:
+            shop.up()
+            record_openapi(shop, RELEASES / f"{folder.name}-rc")
+        else:
+            with tempfile.TemporaryDirectory() as scratch:  # A failure leaves no partial record.
+                record = pathlib.Path(scratch) / "record"
+                record.mkdir()
+                record_all(shop, record)
+                shutil.move(record, folder)
+
+
 if __name__ == "__main__":
-    sys.exit(__doc__ if sys.argv[1:] else main())
+    main()

@@ -9,8 +9,6 @@ from conftest import ROOT
 from images import VERSION
 from recovery_shop import wait_for
 
-pytestmark = pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(images.unavailable_reason()))
-
 RELEASE, PINNED = ROOT / "tools/release.sh", ROOT / "tools/pinned.sh"
 
 
@@ -46,12 +44,36 @@ def gh_call(tmp_path, monkeypatch):
     return tmp_path / "gh.call"
 
 
+@pytest.fixture(autouse=True)
+def changelog(tmp_path, monkeypatch):
+    """A copy of the changelog in which the version is released."""
+    file = tmp_path / "CHANGELOG.md"
+    file.write_text((ROOT / "CHANGELOG.md").read_text().replace(" - Unreleased", " - 2000-01-01"))
+    monkeypatch.setenv("RELEASE_CHANGELOG", str(file))
+    return file
+
+
 def test_only_the_tag_of_the_version_is_accepted():
     run(RELEASE, "check", f"v{VERSION}")
     refused = subprocess.run([RELEASE, "check", "v0.0.1"], capture_output=True, text=True)
     assert refused.returncode == 1 and "the tag is 'v0.0.1'" in refused.stderr
 
 
+@pytest.mark.parametrize("step", [["check", f"v{VERSION}"], ["images", "assets", "127.0.0.1:1/owner"],
+                                  ["chart", "assets", "127.0.0.1:1/owner"], ["publish", "assets"]])
+def test_unreleased_version_passes_lint_but_is_not_published(step, changelog, tmp_path):
+    changelog.write_text(f"## {VERSION} - Unreleased\n\nA change.\n")
+    run(RELEASE, "check")
+    refused = subprocess.run([RELEASE, *step], capture_output=True, text=True, cwd=tmp_path)
+    assert refused.returncode == 1 and "as unreleased" in refused.stderr
+
+
+def test_section_without_a_date_or_mark_fails_lint(changelog):
+    changelog.write_text(f"## {VERSION}\n\nA change.\n")
+    assert subprocess.run([RELEASE, "check"]).returncode == 1
+
+
+@pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(images.unavailable_reason()))
 def test_release_has_packages_images_chart_and_checksums(registry, gh_call, tmp_path, monkeypatch):
     assets = tmp_path / "assets"
     monkeypatch.setenv("DPKG_DEB_COMPRESSOR_TYPE", "none")

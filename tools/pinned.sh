@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Usage: tools/pinned.sh actionlint|buf|helm|oasdiff [ARGUMENT...]
-# Runs a program that Debian does not package, and installs it into .cache on first use. Exits with 77, which marks a
+# Usage: tools/pinned.sh actionlint|buf|go|helm|node|oasdiff [ARGUMENT...]
+# Runs a program that Debian lacks in this version, and installs it into .cache on first use. Exits with 77, which marks a
 # test as skipped, if that needs micromamba and it is missing.
 set -euo pipefail
 ROOT=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=tools/log.sh
 source "$ROOT/tools/log.sh"
+readonly GO=go-nocgo=1.26.3
 
 # install_conda PACKAGE FOLDER
 install_conda() {
@@ -15,7 +16,7 @@ install_conda() {
 
 # install_go MODULE FOLDER. Go verifies the module against its checksum database.
 install_go() {
-  install_conda go-nocgo=1.26.3 "$2/go"
+  install_conda "$GO" "$2/go"
   env -u GOROOT GOBIN="$2/bin" GOPATH="$2/go/path" GOCACHE="$2/go/cache" GOTOOLCHAIN=local CGO_ENABLED=0 \
     "$2/go/bin/go" install -modcacherw "$1"
   rm -rf -- "$2/go"
@@ -25,9 +26,11 @@ program=${1-}
 case $program in
   actionlint) from=conda pin=actionlint=1.7.12 ;;
   buf) from=conda pin=buf=1.66.0 ;;
+  go) from=conda pin=$GO ;;
   helm) from=conda pin=kubernetes-helm=4.2.0 ;;
+  node) from=conda pin=nodejs=22.22.3 ;;
   oasdiff) from=go pin=github.com/oasdiff/oasdiff@v1.33.0 ;;
-  *) die "expected actionlint, buf, helm or oasdiff" ;;
+  *) die "expected actionlint, buf, go, helm, node or oasdiff" ;;
 esac
 folder=$ROOT/.cache/$program-${pin##*[=@]}
 mkdir -p -- "$ROOT/.cache"

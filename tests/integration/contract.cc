@@ -28,7 +28,8 @@ const std::set<std::string_view> kCommonHeaders = {"Date",
 
 // JSON Schema annotation keywords, which do not constrain a value.
 const std::set<std::string_view> kAnnotationKeywords = {
-    "description", "example", "examples", "format", "default", "deprecated", "title"};
+    "description", "example", "examples", "format",         "default",
+    "deprecated",  "title",   "$comment", "x-enum-varnames"};
 
 std::vector<std::string> segments(std::string_view path) {
   std::vector<std::string> parts;

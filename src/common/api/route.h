@@ -144,8 +144,8 @@ struct Route {
   List<Parameter, 20> parameters;
   bool ignores_unknown_parameters = false;
   Body body;
-  // The first has the status for a value that the handler returns. A request that accepts none of
-  // its media types gets 406. List an error status only to add headers or a specific description.
+  // The first has the status for a value that the handler returns. List an error status only to
+  // add headers or a specific description.
   List<Response, 8> responses;
   // Codes from problem_kinds.cc, without those that all_problems() derives.
   List<std::string_view, 32> problems;

@@ -41,13 +41,11 @@ void add_health_routes(http::Router& router, const Readiness& readiness,
   router.add("GET", "/readyz/local", [&readiness](const std::shared_ptr<http::Exchange>& exchange) {
     exchange->respond(readiness_response(readiness.local_report()));
   });
-  router.add("GET", "/metrics",
-             [&metrics](const std::shared_ptr<http::Exchange>& exchange) {
-               exchange->respond(
-                   http::text_response(200, metrics.render() + telemetry::render_process_metrics(),
-                                       "text/plain; version=0.0.4; charset=utf-8"));
-             },
-             {"text/plain"});
+  router.add("GET", "/metrics", [&metrics](const std::shared_ptr<http::Exchange>& exchange) {
+    exchange->respond(http::text_response(200,
+                                          metrics.render() + telemetry::render_process_metrics(),
+                                          "text/plain; version=0.0.4; charset=utf-8"));
+  });
 }
 
 }  // namespace bookstore::process

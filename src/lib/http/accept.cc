@@ -29,17 +29,6 @@ bool equals_ignore_case(std::string_view a, std::string_view b) {
   });
 }
 
-// Returns 0 if `range` does not match `type`, 1 for "*/*", 2 for "text/*" and 3 for an exact match.
-int specificity(std::string_view range, std::string_view type) {
-  if (range == "*/*") return 1;
-  const size_t slash = type.find('/');
-  if (range.ends_with("/*") &&
-      equals_ignore_case(range.substr(0, range.size() - 2), type.substr(0, slash))) {
-    return 2;
-  }
-  return equals_ignore_case(range, type) ? 3 : 0;
-}
-
 // Returns the q value in the parameters of a range, where 0 means not acceptable. A missing or
 // malformed q counts as 1.
 double parse_quality(std::string_view parameters) {
@@ -54,28 +43,6 @@ double parse_quality(std::string_view parameters) {
 }
 
 }  // namespace
-
-bool acceptable(const Headers& headers, const std::vector<std::string>& media_types) {
-  if (!headers.has("Accept")) return true;
-  return std::any_of(media_types.begin(), media_types.end(), [&](std::string_view type) {
-    int best_specificity = 0;
-    bool allowed = false, has_range = false;
-    for (const auto& [name, value] : headers) {
-      if (!equals_ignore_case(name, "Accept")) continue;
-      std::string_view list = value;
-      while (!list.empty()) {
-        std::string_view element = next_part(list, ',');
-        if (element.empty()) continue;
-        has_range = true;
-        const int range_specificity = specificity(next_part(element, ';'), type);
-        if (range_specificity <= best_specificity) continue;
-        best_specificity = range_specificity;
-        allowed = parse_quality(element) > 0;
-      }
-    }
-    return allowed || !has_range;
-  });
-}
 
 bool accepts_encoding(const Headers& headers, std::string_view wanted) {
   std::optional<double> named, identity, wildcard;

@@ -8,11 +8,6 @@
 
 namespace bookstore::http {
 
-// Returns true if the Accept headers (RFC 9110, 12.5.1) allow at least one of `media_types`. For
-// each type the most specific matching range applies, and q=0 excludes it. A missing or empty
-// header allows everything; a malformed range matches nothing.
-bool acceptable(const Headers& headers, const std::vector<std::string>& media_types);
-
 // Returns true if the Accept-Encoding headers (RFC 9110, 12.5.3) allow a content coding, such as
 // "gzip", and do not prefer identity. Returns false without the header, because simple scripts do
 // not decompress responses.

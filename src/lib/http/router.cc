@@ -50,16 +50,15 @@ std::string allow_header(std::set<std::string> methods) {
 
 }  // namespace
 
-void Router::add(std::string method, std::string pattern, Handler handler,
-                 std::vector<std::string> produces) {
+void Router::add(std::string method, std::string pattern, Handler handler) {
   BOOKSTORE_CHECK(!pattern.empty() && pattern[0] == '/', pattern);
   for (const Entry& entry : entries_) {
     BOOKSTORE_CHECK(entry.method != method || entry.pattern != pattern, "duplicate route ", method,
                     " ", pattern);
   }
   std::vector<std::string> segments = split_path(pattern);
-  entries_.push_back({std::move(method), std::move(pattern), std::move(segments),
-                      std::move(handler), std::move(produces)});
+  entries_.push_back(
+      {std::move(method), std::move(pattern), std::move(segments), std::move(handler)});
 }
 
 void Router::wrap_handlers(const std::function<Handler(const Route&, Handler)>& wrap) {
@@ -105,7 +104,6 @@ Router::Match Router::match(std::string_view method, std::string_view path) cons
     const bool head_of_get = method == "HEAD" && entry.method == "GET" && !match.handler;
     if (entry.method != method && !head_of_get) continue;
     match.handler = &entry.handler;
-    match.produces = &entry.produces;
   }
   match.allow = allow_header(std::move(methods));
   if (match.handler == nullptr) {

@@ -61,11 +61,9 @@ struct Route {
 class Router {
  public:
   // Registers a route with a pattern such as "/v1/books/{id}/similar". A parameter matches one
-  // non-empty segment, and a literal segment takes precedence over a parameter. `produces` lists
-  // the media types of successful responses; a request that accepts none of them gets 406 without
-  // reaching the handler. CHECK-fails on a duplicate route.
-  void add(std::string method, std::string pattern, Handler handler,
-           std::vector<std::string> produces = {"application/json"});
+  // non-empty segment, and a literal segment takes precedence over a parameter. CHECK-fails on a
+  // duplicate route.
+  void add(std::string method, std::string pattern, Handler handler);
 
   // Applies middleware: replaces the handler of every route added so far with the result of `wrap`.
   void wrap_handlers(const std::function<Handler(const Route&, Handler)>& wrap);
@@ -76,8 +74,7 @@ class Router {
     // '/' or has a malformed percent escape.
     enum class Kind { kHandler, kOptions, kMethodNotAllowed, kNotFound, kBadPath };
     Kind kind = Kind::kNotFound;
-    const Handler* handler = nullptr;                    // Set for kHandler.
-    const std::vector<std::string>* produces = nullptr;  // Set for kHandler.
+    const Handler* handler = nullptr;  // Set for kHandler.
     std::string pattern;  // The route's pattern, used as a metric label. Empty if no route matched.
     std::map<std::string, std::string> path_params;
     // The Allow header for kOptions and kMethodNotAllowed: "GET, HEAD, OPTIONS".
@@ -104,7 +101,6 @@ class Router {
     std::string pattern;
     std::vector<std::string> segments;
     Handler handler;
-    std::vector<std::string> produces;
   };
   std::vector<Entry> entries_;
   NotFoundHandler not_found_handler_;

@@ -16,17 +16,10 @@
 namespace bookstore::http {
 
 // The values of `code` in the error responses (RFC 9457) that the server generates itself.
-inline constexpr std::string_view kServerProblemCodes[] = {"malformed_request",
-                                                           "no_such_route",
-                                                           "method_not_allowed",
-                                                           "not_acceptable",
-                                                           "request_timeout",
-                                                           "body_too_large",
-                                                           "headers_too_large",
-                                                           "expectation_failed",
-                                                           "overloaded",
-                                                           "timeout",
-                                                           "internal"};
+inline constexpr std::string_view kServerProblemCodes[] = {
+    "malformed_request", "no_such_route",     "method_not_allowed", "request_timeout",
+    "body_too_large",    "headers_too_large", "expectation_failed", "overloaded",
+    "timeout",           "internal"};
 
 // An HTTP/1.1 server with a single event loop thread, the "HTTP thread". Parsing, routing and
 // writing never block, and per-connection state needs no locks. Handlers pass blocking work to

@@ -397,15 +397,16 @@ TEST_F(ServerTest, ConnectionIsClosedAfterMalformedRequest) {
   EXPECT_THAT(text, Not(HasSubstr("200 OK")));
 }
 
-TEST_F(ServerTest, UnacceptableMediaTypeReturns406) {
+// RFC 9110, 12.5.1 allows this. Generated clients list only the JSON types of an operation.
+TEST_F(ServerTest, AcceptHeaderWithoutTheMediaTypeIsDisregarded) {
   start();
   Client client("127.0.0.1", port_, clock_);
   const auto send_request = [&](const std::string& accept) {
     return client.request("GET", "/hello", {{"Accept", accept}}, "", test_deadline())->status;
   };
   EXPECT_EQ(send_request("text/plain, text/html"), 200);
-  EXPECT_EQ(send_request("text/html"), 406);
-  EXPECT_EQ(send_request("text/plain;q=0, */*"), 406);
+  EXPECT_EQ(send_request("application/problem+json"), 200);
+  EXPECT_EQ(send_request("text/plain;q=0, */*"), 200);
 }
 
 TEST_F(ServerTest, PropagatesOnlyValidTraceparent) {

@@ -9,7 +9,6 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/status.h"
-#include "http/accept.h"
 #include "http/pending_exchange.h"
 #include "http/public_url.h"
 #include "json/json.h"
@@ -386,10 +385,6 @@ void Session::dispatch(Request request) {
       return on_response(serial, options_response(request, match));
     case Router::Match::Kind::kHandler:
       break;
-  }
-  if (!acceptable(request.headers, *match.produces)) {
-    json::wipe(request.body);
-    return reject_route(406, "not_acceptable");
   }
   request.path_params = std::move(match.path_params);
   start_span(request);

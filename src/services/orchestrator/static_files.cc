@@ -158,10 +158,9 @@ absl::StatusOr<catalogue_routes::WebPages> add_static_files(http::Router& router
     const auto file = std::make_shared<const api::StaticResponse>(
         route.content_type, std::move(bytes), route.cache_control, pages.headers,
         base::read_file(folder / (route.file + ".br"), kFileBytesMax).value_or(""));
-    router.add(
-        "GET", route.path,
-        [file](const std::shared_ptr<http::Exchange>& exchange) { file->respond(*exchange); },
-        {route.content_type.substr(0, route.content_type.find(';'))});
+    router.add("GET", route.path, [file](const std::shared_ptr<http::Exchange>& exchange) {
+      file->respond(*exchange);
+    });
   }
   return std::move(pages);
 }

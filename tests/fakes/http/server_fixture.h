@@ -107,11 +107,9 @@ class ExchangeQueue {
 class ServerTest : public ::testing::Test {
  protected:
   ServerTest() {
-    router_.add("GET", "/hello",
-                [](const std::shared_ptr<Exchange>& exchange) {
-                  exchange->respond(text_response(200, "hello"));
-                },
-                {"text/plain"});
+    router_.add("GET", "/hello", [](const std::shared_ptr<Exchange>& exchange) {
+      exchange->respond(text_response(200, "hello"));
+    });
     router_.add("POST", "/echo/{name}", [](const std::shared_ptr<Exchange>& exchange) {
       const std::string name = exchange->request().path_param("name");
       exchange->respond(text_response(200, name + ":" + exchange->take_body()));

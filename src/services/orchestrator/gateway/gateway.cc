@@ -165,12 +165,6 @@ http::Handler with_query_check(const api::Route& route, http::Handler handler) {
   };
 }
 
-std::vector<std::string> produced_media(const api::Route& route) {
-  const api::Names& media = route.responses.begin()->media;
-  if (media.empty()) return {"application/json"};
-  return std::vector<std::string>(media.begin(), media.end());
-}
-
 }  // namespace
 
 Gateway::Gateway(http::Router& router, Config config, const LimitOptions& limits,
@@ -187,8 +181,7 @@ void Gateway::serve(const api::Routes& routes) {
         start_call, std::make_shared<const ServedRoute>(ServedRoute{entry, config_}));
     if (entry.wrap) handler = entry.wrap(std::move(handler));
     router_.add(std::string(route.method), std::string(route.path),
-                with_limits_(entry, with_query_check(route, std::move(handler))),
-                produced_media(route));
+                with_limits_(entry, with_query_check(route, std::move(handler))));
     served_.push_back(&route);
   }
   for (const http::Route& added : router_.routes()) {

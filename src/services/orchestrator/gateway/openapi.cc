@@ -16,15 +16,15 @@ namespace {
 
 // The problems with which the HTTP server can respond on any route.
 constexpr api::ProblemKind kServerProblems[] = {
-    {"malformed_request", 400}, {"method_not_allowed", 405}, {"not_acceptable", 406},
-    {"request_timeout", 408},   {"body_too_large", 413},     {"expectation_failed", 417},
-    {"headers_too_large", 431}, {"internal", 500},           {"timeout", 503}};
+    {"malformed_request", 400},  {"method_not_allowed", 405},
+    {"request_timeout", 408},    {"body_too_large", 413},
+    {"expectation_failed", 417}, {"headers_too_large", 431},
+    {"internal", 500},           {"timeout", 503}};
 
 // For an error status that a route does not describe. The others get the titles of their problems.
 constexpr std::pair<int, std::string_view> kStatusDescriptions[] = {
     {400, "The request is malformed or has an invalid parameter."},
     {405, "The method is not allowed for this path. `Allow` lists the supported methods."},
-    {406, "The endpoint cannot produce any media type listed in `Accept`."},
     {408, "The request was not received in time."},
     {413, "The request body exceeds 64 KiB."},
     {415, "The request body must be `application/json`."},

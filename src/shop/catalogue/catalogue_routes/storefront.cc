@@ -332,7 +332,6 @@ api::Result sitemap_page(const Storefront& storefront, api::Call& call, const st
   return xml_response(storefront, call, "urlset", entries);
 }
 
-// Some crawlers accept only HTML, whatever they fetch.
 constexpr api::Route kSitemap{
     .method = "GET",
     .path = "/sitemap.xml",
@@ -340,7 +339,7 @@ constexpr api::Route kSitemap{
     .limit = api::Limit::kSearch,
     .cost = [](const http::Request&) { return kSitemapTokens; },
     .dispatch = api::Dispatch::kCatalogue,
-    .responses = {{.media = {"application/xml", "text/xml", "text/html"}}},
+    .responses = {{.media = {"application/xml"}}},
 };
 api::Result get_sitemap(const Storefront& storefront, api::Call& call) {
   const auto page = call.parameter("page");
@@ -362,7 +361,7 @@ constexpr api::Route kRobots{
     .caller = api::Caller::kAnyone,
     .limit = api::Limit::kNone,
     .dispatch = api::Dispatch::kNone,
-    .responses = {{.media = {"text/plain", "text/html"}}},
+    .responses = {{.media = {"text/plain"}}},
 };
 http::Response get_robots(const Storefront& storefront, api::Call& call) {
   const std::string text = robots_text(site_for(storefront, call.request()).url);

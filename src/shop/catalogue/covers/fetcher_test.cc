@@ -30,12 +30,10 @@ class DownloadTest : public testing::Test {
     port_ = std::to_string(*server_.start());
   }
   void serve(const std::string& path, const http::Response& response) {
-    router_.add("GET", path,
-                [this, response](const std::shared_ptr<http::Exchange>& exchange) {
-                  ++request_count_;
-                  exchange->respond(response);
-                },
-                {"*/*"});
+    router_.add("GET", path, [this, response](const std::shared_ptr<http::Exchange>& exchange) {
+      ++request_count_;
+      exchange->respond(response);
+    });
   }
   std::string url(const std::string& path, const std::string& host = "127.0.0.1") const {
     return "http://" + host + ":" + port_ + path;
@@ -83,13 +81,9 @@ TEST_F(DownloadTest, ChecksAddressOfRedirectTarget) {
   const DownloadPolicy policy{
       .may_connect = [&](const base::IpAddress&) { return ++connections == 1; }};
   http::Router redirect_router;
-  redirect_router.add(
-      "GET", "/",
-      [this](const std::shared_ptr<http::Exchange>& exchange) {
-        exchange->respond(
-            {.status = 302, .headers = {{"Location", url("/cover.jpg", "127.0.0.2")}}});
-      },
-      {"*/*"});
+  redirect_router.add("GET", "/", [this](const std::shared_ptr<http::Exchange>& exchange) {
+    exchange->respond({.status = 302, .headers = {{"Location", url("/cover.jpg", "127.0.0.2")}}});
+  });
   http::Server other({.listen = "127.0.0.1:0"}, redirect_router, clock_, random_);
   const auto blocked = download("http://127.0.0.1:" + std::to_string(*other.start()) + "/", policy);
   EXPECT_TRUE(absl::IsInvalidArgument(blocked.status())) << blocked.status();
@@ -109,11 +103,9 @@ class FetcherTest : public testing::Test {
     database_ = std::make_unique<TestDatabase>();
     for (const auto& [path, body] :
          {std::pair<std::string, std::string>{"/emma.png", kPngHeader}, {"/page", "<html>"}}) {
-      router_.add("GET", path,
-                  [body = body](const std::shared_ptr<http::Exchange>& exchange) {
-                    exchange->respond({.status = 200, .body = body});
-                  },
-                  {"*/*"});
+      router_.add("GET", path, [body = body](const std::shared_ptr<http::Exchange>& exchange) {
+        exchange->respond({.status = 200, .body = body});
+      });
     }
     server_ = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router_,
                                              clock_, random_);

@@ -15,21 +15,17 @@ class OutboxRelay : public OutboxTest {
   OutboxRelay() {
     serve("/ok", {.status = 200, .body = std::string(1 << 20, 'x')});
     serve("/moved", {.status = 307, .headers = {{"Location", "/ok"}}});
-    router_.add("POST", "/slow",
-                [this](const std::shared_ptr<http::Exchange>& exchange) {
-                  const std::lock_guard lock(mutex_);
-                  waiting_.push_back(exchange);
-                },
-                {"*/*"});
+    router_.add("POST", "/slow", [this](const std::shared_ptr<http::Exchange>& exchange) {
+      const std::lock_guard lock(mutex_);
+      waiting_.push_back(exchange);
+    });
     origin_ = "http://127.0.0.1:" + std::to_string(*server_.start());
   }
   void serve(const std::string& path, const http::Response& response) {
-    router_.add("POST", path,
-                [this, response](const std::shared_ptr<http::Exchange>& exchange) {
-                  ++requests_;
-                  exchange->respond(response);
-                },
-                {"*/*"});
+    router_.add("POST", path, [this, response](const std::shared_ptr<http::Exchange>& exchange) {
+      ++requests_;
+      exchange->respond(response);
+    });
   }
   std::unique_ptr<Relay> start(const std::string& smtp_url = "", MailComposer compose = nullptr) {
     return std::make_unique<Relay>(database().conninfo(), SmtpServer{.url = smtp_url},

@@ -215,7 +215,7 @@ TEST_F(FraudAdminTest, ReviewReplacesReviewButNotChargeback) {
   EXPECT_TRUE(assessment(order_id).label().fraud());
 }
 
-TEST_F(FraudAdminTest, OnlyFraudLabelInputDeletesAllowEntriesOfItsCardAndEmail) {
+TEST_F(FraudAdminTest, OnlyNewFraudLabelDeletesAllowEntriesOfItsCardAndEmail) {
   const std::string trusted = scored_order(), stolen = scored_order(), other = scored_order("bob");
   const auto allow = [&](fraud::Subject subject, const std::string& order_id) {
     ASSERT_TRUE(call(fraud::kPutListEntry, entry(fraud::LIST_KIND_ALLOW, subject, order_id)).ok());

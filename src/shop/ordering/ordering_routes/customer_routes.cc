@@ -355,7 +355,8 @@ constexpr api::Route kRequestOrderLink{
         "If orders were placed with the address, the shop sends it a link whose token gives access "
         "to those orders for 24 hours. The response is sent before the address is looked up, so it "
         "reveals nothing about it. An address receives at most one link per five-minute period and "
-        "five in 24 hours; further requests are ignored.",
+        "five in 24 hours; further requests are ignored. An address whose orders are all rejected "
+        "or await their payment receives none.",
     .caller = api::Caller::kAnyone,
     .limit = api::Limit::kOrderLink,
     .dispatch = api::Dispatch::kCustomer,

@@ -45,6 +45,21 @@ TEST_F(OrderLinkTest, ResponseIsEqualForCustomerAndStrangerButOnlyCustomerGetsMa
   EXPECT_EQ(customer.body, stranger.body);
 }
 
+TEST_F(OrderLinkTest, AddressWithOnlyUnpaidOrdersGetsNoMail) {
+  platform_->services.set([](auto& handlers) {
+    handlers.authorise = checkout::FakeServices::authorise_with(
+        contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED);
+  });
+  json::Object body = cart();
+  body["customer"].as_object()["email"] = "bob@example.org";
+  const http::Response placed = checkout(body);
+  const Purchase unpaid{id_of(placed), "Bearer " + token_of(placed)};
+  request_link("bob@example.org");
+  ASSERT_THAT(call("POST", unpaid, "/cancel").body, HasSubstr("payment_abandoned"));
+  EXPECT_EQ(request_link("bob@example.org").status, 202);
+  EXPECT_EQ(links_for(unpaid), 0);
+}
+
 // The link would otherwise open all orders of the new address.
 TEST_F(OrderLinkTest, CorrectionOfTheAddressRevokesEarlierLinks) {
   const json::Object correction{
@@ -104,6 +119,32 @@ TEST_F(OrderLinkTest, LinkCoversOrdersOfItsAddressAndNotOfItsCustomer) {
     EXPECT_EQ(code(call(method, {same_browser.id, link}, suffix)), "not_your_order") << suffix;
     EXPECT_EQ(call(method, {ada_.id, link}, suffix).status, 200) << suffix;
   }
+}
+
+// Unicode lowers U+0130 to "i" and U+212A to "k".
+TEST_F(OrderLinkTest, AddressesAreEqualOnlyAfterLoweringAsciiLetters) {
+  const Purchase kim = buy("kim@mail.example");
+  sql("UPDATE orders.orders SET customer_email = 'Kim@MAIL.example' WHERE order_id = '" + kim.id +
+      "'");
+  const http::Headers admin = {{"Authorization", operator_bearer()}};
+  for (const char* email : {"kim@ma\u0130l.example", "\u212aim@mail.example"}) {
+    for (const auto state : {orders::State::kCompleted, orders::State::kExecuting}) {
+      const Purchase stranger = buy(email, "", state);
+      request_link("kim@mail.example");
+      EXPECT_EQ(links_for(stranger), 0);
+      EXPECT_THAT(list_with(link_of(stranger)).body, Not(HasSubstr(kim.id)));
+      EXPECT_EQ(code(call("GET", {kim.id, link_of(stranger)}, "/receipt")), "not_your_order");
+      for (const http::Response& found :
+           {list_with(link_of(kim)), get("/admin/v1/orders?q=KIM%EF%BC%A0mail.example", admin),
+            send("POST", "/admin/v1/customers/export", admin, R"({"email":"KIM@mail.example"})"),
+            send("POST", "/admin/v1/customers/erase", admin,
+                 R"({"email":"KIM@mail.example","dry_run":true})")}) {
+        EXPECT_THAT(found.body, HasSubstr(kim.id));
+        EXPECT_THAT(found.body, Not(HasSubstr(stranger.id)));
+      }
+    }
+  }
+  EXPECT_EQ(links_for(kim), 1);
 }
 
 TEST_F(OrderLinkTest, LinkShowsNoSuggestionsBasedOnOtherOrders) {

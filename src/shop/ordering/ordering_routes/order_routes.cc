@@ -86,7 +86,9 @@ absl::StatusOr<orders::ListQuery> read_list_query(const api::Call& call,
            "Must be a state such as in_review, needs_attention, accepted, completed or failed."});
   }
   if (const auto search_text = request.query_value("q")) {
-    query.search = base::clean_text(*search_text);
+    // An e-mail address is cleaned as it was at the checkout.
+    const std::string code = base::clean_code(*search_text);
+    query.search = code.find('@') != std::string::npos ? code : base::clean_text(*search_text);
     if (query.search.size() < kQueryBytesMin || query.search.size() > kQueryBytesMax) {
       errors.push_back({"query:q", "out_of_range", "Must be 2 to 200 bytes long."});
     }

@@ -32,18 +32,20 @@ constexpr postgres::JoinedStatement kOfEmail{"SELECT ", kOrderColumns, R"(,
 constexpr postgres::Statement kLinkAccess{R"(
   SELECT customer_email AS email, email_version, coalesce((
     SELECT o.customer_id FROM orders.orders o WHERE o.order_id = $2 AND o.response_status = 202
-      AND lower(o.customer_email) = lower(linked.customer_email)), '') AS customer_id
+      AND orders.email_key(o.customer_email) = orders.email_key(linked.customer_email)),
+    '') AS customer_id
   FROM orders.orders linked WHERE order_id = $1 AND anonymised_at IS NULL)"};
 
+// Anyone can place an unpaid order in a stranger's name, so that must not suffice for an e-mail.
 constexpr postgres::Statement kLinkRecipient{R"(
   WITH covered AS (
-    SELECT order_id FROM orders.orders WHERE response_status = 202
+    SELECT order_id, state FROM orders.orders WHERE response_status = 202
       AND order_id = ANY(ARRAY(SELECT order_id FROM orders.of_email($1) WHERE customer_id <> '')))
   SELECT max(order_id) AS newest_order, (
     SELECT count(*) FROM orders.message
     WHERE order_id = ANY(ARRAY(SELECT order_id FROM covered)) AND kind = 'order_link'
       AND created_at > now() - $2::bigint * interval '1 millisecond') AS recent_links
-  FROM covered HAVING count(*) > 0)"};
+  FROM covered HAVING bool_or(state NOT IN ('rejected', 'awaiting_payment')))"};
 
 CustomerOrder customer_order_of(const postgres::Row& row) {
   auto order = postgres::as<CustomerOrder>(row);

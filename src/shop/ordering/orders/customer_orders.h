@@ -60,7 +60,7 @@ struct LinkRecipient {
   int64_t recent_links = 0;  // The link e-mails queued for the address within `period_ms`.
 };
 
-// Returns nullopt if a link for `email` would cover no order.
+// Returns nullopt if a link for `email` would cover only orders that are rejected or await payment.
 absl::StatusOr<std::optional<LinkRecipient>> find_link_recipient(postgres::Pool& pool,
                                                                  const std::string& email,
                                                                  base::DurationMs period_ms,

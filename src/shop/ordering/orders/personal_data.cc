@@ -106,7 +106,8 @@ constexpr Statement kForgetPurchases{
     "  AND o.order_id <> ALL($1::text[]) OFFSET 0) "
     " UNION SELECT encode(customer_key, 'hex') "
     " FROM (SELECT DISTINCT customer_key, customer_email FROM erased OFFSET 0) e WHERE NOT EXISTS ("
-    "  SELECT FROM orders.orders o WHERE lower(o.customer_email) = lower(e.customer_email) "
+    "  SELECT FROM orders.orders o "
+    "  WHERE orders.email_key(o.customer_email) = orders.email_key(e.customer_email) "
     "  AND state IN ('completed', 'failed', 'rejected', 'canceled')"
     " AND o.customer_email <> '' AND o.customer_key = e.customer_key "
     "  AND o.state || '' = 'completed' AND o.order_id <> ALL($1::text[]) OFFSET 0)))"};

@@ -41,7 +41,7 @@ struct OrderOfEmail {
   ids::OrderId id;
   std::string customer_id;
 };
-// Returns up to `limit` orders that were placed with `email`, ignoring case, oldest first. `after`
+// Returns up to `limit` orders placed with `email`, ignoring ASCII case, oldest first. `after`
 // is the last id of the previous page, or empty.
 absl::StatusOr<std::vector<OrderOfEmail>> orders_of_email(postgres::Pool& pool,
                                                           const std::string& email,
@@ -62,7 +62,7 @@ struct Erasure {
   std::vector<std::string> related;
 };
 enum class ErasureMode { kApply, kDryRun };
-// Anonymises all orders that were placed with `email`, ignoring case, in one transaction.
+// Anonymises all orders placed with `email`, ignoring ASCII case, in one transaction.
 absl::StatusOr<Erasure> erase_customer(postgres::Pool& pool, const std::string& email,
                                        ErasureMode mode, base::Deadline deadline);
 

@@ -118,6 +118,17 @@ def test_451_is_retried_and_550_fails_until_operator_retries(shop, mailpit):
         assert first["MessageID"] == second["MessageID"]
 
 
+def test_refused_recipients_do_not_pause_other_mail(shop, mailpit):
+    with mailpit.running():
+        mailpit.refuse_recipients(450)
+        for order in [buy(shop) for _ in range(3)]:
+            wait_for_message(order, "email", "recipient with code 450")
+            assert sql(shop, "SELECT count(*) FROM orders.destination WHERE paused_until > clock_timestamp()") == "0"
+        mailpit.refuse_recipients(450, percent=0)
+        mailpit.wait_for_mails(buy(shop), 1)
+        wait_for(lambda: "pending" not in sql(shop, "SELECT status FROM orders.message"), "the retries", TIMEOUT_SECONDS)
+
+
 def test_webhook_is_verified_only_with_its_secret_also_after_key_retirement(shop, receiver):
     shop.run("keys", "rotate")
     wait_for(lambda: sql(shop, "SELECT max(key_version) FROM orders.destination").strip() == "2", "the new version")

@@ -10,8 +10,9 @@ Verdict verdict_of_http_status(int64_t status) {
 }
 
 Verdict verdict_of_smtp_reply(int64_t reply, bool is_for_message) {
-  // 421: the server is shutting down. 530: authentication is required (RFC 4954).
-  if (!is_for_message || reply < 400 || reply == 421 || reply == 530) return Verdict::kUnreachable;
+  // 530: authentication is required (RFC 4954). A server may close the session with 421 because of
+  // one message. If it is shutting down, the next connection fails.
+  if (!is_for_message || reply < 400 || reply == 530) return Verdict::kUnreachable;
   return reply >= 500 ? Verdict::kRejected : Verdict::kDeferred;
 }
 

@@ -86,7 +86,7 @@ struct Destination {
 // Decides what follows an attempt to send a message. All functions are pure and thread-safe.
 
 inline constexpr base::DurationMs kRetryBudgetMs = 3 * 86'400'000;
-// After a failed attempt the whole destination is paused. An outage therefore causes one request
+// An unreachable destination is paused for all messages. An outage therefore causes one request
 // per minute for any backlog, and delivery resumes within a minute of its end.
 inline constexpr base::Backoff kDestinationPause{.initial_ms = 1'000, .max_ms = 60'000};
 inline constexpr base::Backoff kMessageBackoff{.initial_ms = 5'000, .max_ms = 3'600'000};
@@ -104,9 +104,9 @@ struct Attempt {
   Verdict verdict = Verdict::kDelivered;
   std::string error = {};  // Contains no address and no text from the other server.
 
-  bool pauses_destination() const {
-    return verdict == Verdict::kDeferred || verdict == Verdict::kUnreachable;
-  }
+  // A buyer can cause a deferral, for example with an unknown domain, so it must not delay the
+  // other messages.
+  bool pauses_destination() const { return verdict == Verdict::kUnreachable; }
 };
 
 Verdict verdict_of_http_status(int64_t status);

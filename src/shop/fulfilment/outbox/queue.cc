@@ -145,7 +145,8 @@ absl::StatusOr<size_t> finish_batch(postgres::Pool& pool, const LeasedBatch& bat
   std::string error = batch.destination.last_error;
   for (const Attempt& attempt : attempts) {
     if (attempt.verdict == Verdict::kDropped) continue;
-    failures = attempt.pauses_destination() ? failures + 1 : 0;
+    const bool is_failure = attempt.pauses_destination() || attempt.verdict == Verdict::kDeferred;
+    failures = is_failure ? failures + 1 : 0;
     error = failures > 0 ? attempt.error : "";
   }
   const bool pauses = !attempts.empty() && attempts.back().pauses_destination();

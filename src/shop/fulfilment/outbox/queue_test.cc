@@ -61,6 +61,15 @@ TEST_F(OutboxQueue, FailurePausesDestinationAndNewMessagesComeFirst) {
   EXPECT_EQ(list_endpoints(pool(), deadline())->at(0).failures, 0);
 }
 
+TEST_F(OutboxQueue, DeferredMessagesAreReportedAndDelayNoOtherMessage) {
+  queue(11);
+  const LeasedBatch batch = lease().value();
+  finish(batch, std::vector<Attempt>(10, {Verdict::kDeferred, "450"}));
+  const LeasedBatch next = lease().value();
+  EXPECT_EQ(next.messages.at(0).id, batch.messages.at(10).id);
+  EXPECT_EQ(next.destination.last_error, "450");
+}
+
 TEST_F(OutboxQueue, OldBacklogFailsOnlyInLastingOutageAndCanBeRetried) {
   queue(20);
   sql("UPDATE orders.message SET queued_at = now() - interval '4 days'");

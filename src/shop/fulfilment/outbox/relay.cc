@@ -97,7 +97,6 @@ Attempt Sender::send_mail(const Message& message) {
       mail.ok() ? format_mail(*mail, message, clock_.wall_ms()) : mail.status();
   if (content.ok()) return transport_.send_mail(context_.smtp, *mail, *content);
   if (absl::IsNotFound(content.status())) return {Verdict::kDropped};
-  // Deferring the e-mail of a damaged order would pause those of all other orders.
   const bool is_final =
       absl::IsInvalidArgument(content.status()) || absl::IsDataLoss(content.status());
   return {is_final ? Verdict::kRejected : Verdict::kDeferred,

@@ -8,6 +8,8 @@ namespace {
 TEST(RetryPolicy, OnlyPermanentReplyForMessageRejectsIt) {
   EXPECT_EQ(verdict_of_smtp_reply(550, /*is_for_message=*/true), Verdict::kRejected);
   EXPECT_EQ(verdict_of_smtp_reply(451, /*is_for_message=*/true), Verdict::kDeferred);
+  EXPECT_EQ(verdict_of_smtp_reply(421, /*is_for_message=*/true), Verdict::kDeferred);
+  EXPECT_EQ(verdict_of_smtp_reply(421, /*is_for_message=*/false), Verdict::kUnreachable);
   EXPECT_EQ(verdict_of_smtp_reply(530, /*is_for_message=*/true), Verdict::kUnreachable);
   EXPECT_EQ(verdict_of_smtp_reply(550, /*is_for_message=*/false), Verdict::kUnreachable);
 }

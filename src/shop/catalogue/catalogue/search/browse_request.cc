@@ -200,7 +200,9 @@ std::vector<std::string> quoted_phrases(const std::string& query) {
       mark);
   std::vector<std::string> phrases;
   for (size_t i = 1; i + 1 < parts.size(); i += 2)
-    if (parts[i].find_first_not_of(' ') != std::string::npos) phrases.push_back(parts[i]);
+    if (parts[i].find_first_not_of(' ') != std::string::npos &&
+        std::ranges::count(phrases, parts[i]) == 0)
+      phrases.push_back(parts[i]);
   return phrases;
 }
 

@@ -69,6 +69,15 @@ class KeywordSearchTest : public testing::Test {
   }
 };
 
+TEST_F(KeywordSearchTest, EveryPhraseMustOccurAsWholeWordsInOneField) {
+  const std::string phrases = R"("white whale" "moby dick" "melville" "a" "a" "!" )";
+  EXPECT_THAT(search_ids(phrases + R"("the oceans")"), ElementsAre("whale"));
+  for (const char* absent : {R"("the ocean")", R"("whale herman")", R"("an")"})
+    EXPECT_THAT(search_ids(phrases + absent), IsEmpty()) << absent;
+  EXPECT_THAT(search_ids(R"("哈拉的" "desert")"), ElementsAre("sahara"));
+  EXPECT_THAT(quoted_phrases(R"("a""b""a")"), ElementsAre("a", "b"));
+}
+
 TEST_F(KeywordSearchTest, IsbnInAnyNotationMatchesOnlyItsBook) {
   for (const char* isbn : {"9780441013593", "978-0-441-01359-3", "0441013597", "0-441-01359-7",
                            "ISBN 978 0441013593"}) {

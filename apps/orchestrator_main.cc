@@ -162,17 +162,17 @@ int main(int argc, char** argv) {
   http::Router router;
   orchestrator::Gateway gateway(router, backends.gateway_config(), options.limits,
                                 process.metrics());
-  gateway.serve(backends.api_routes(process.readiness(), process.metrics()));
+  api::Routes routes = backends.api_routes(process.readiness(), process.metrics());
+  std::shared_ptr<const catalogue_routes::WebPages> pages;
   const catalogue_routes::Storefront storefront = backends.storefront();
   if (!values.text("pages").empty()) {
-    auto loaded = orchestrator::add_static_files(router, values.text("pages"));
+    auto loaded = orchestrator::add_static_files(routes, values.text("pages"));
     if (!loaded.ok()) return process.fail(loaded.status());
-    const auto pages = std::make_shared<const catalogue_routes::WebPages>(*std::move(loaded));
-    api::Routes page_routes;
-    catalogue_routes::add_page_routes(page_routes, storefront, pages);
-    gateway.serve(page_routes);
-    catalogue_routes::add_error_pages(router, storefront, pages);
+    pages = std::make_shared<const catalogue_routes::WebPages>(*std::move(loaded));
+    catalogue_routes::add_page_routes(routes, storefront, pages);
   }
+  gateway.serve(routes);
+  if (pages) catalogue_routes::add_error_pages(router, storefront, pages);
   orchestrator::add_base_path(router, options.site.url.base_path);
   http::Server::Config server_config = options.server_config();
   server_config.body_limit_override = gateway.body_limits();

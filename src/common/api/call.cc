@@ -77,6 +77,11 @@ Routes::Entry& Routes::add_entry(const Route& route, std::function<void(Call&)> 
     BOOKSTORE_CHECK(!route.is_admin() && route.scope.empty(), name, " must be for operators");
     BOOKSTORE_CHECK(route.limit != Limit::kFailedAuthentication, name, " needs a limit");
   }
+  const bool is_probe =
+      route.path == "/healthz" || route.path == "/readyz" || route.path == "/readyz/local";
+  BOOKSTORE_CHECK(route.limit != Limit::kNone || is_probe, name, " needs a limit");
+  BOOKSTORE_CHECK(route.limit != Limit::kStatic || route.dispatch == Dispatch::kNone, name,
+                  " needs a limit on its concurrency");
   BOOKSTORE_CHECK(!route.responses.empty(), name, " needs a response");
   return entries_.emplace_back(Entry{&route, std::move(handler)});
 }

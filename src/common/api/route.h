@@ -59,7 +59,8 @@ enum class Limit {
   kKeyLookup,
   kOrderLink,
   kFailedAuthentication,  // Applies to the routes of all kinds above too.
-  kNone,
+  kStatic,  // Served from memory. It may use the reserved connections, which the console needs.
+  kNone,    // Only for the health probes: a 429 would take the process out of service.
 };
 
 // Whether a request waits for changes of the order in its path parameter `id`, and so counts

@@ -39,7 +39,8 @@ void TokenBuckets::charge(uint64_t client, int64_t tokens, base::SteadyMs now_ms
   Bucket& bucket = bucket_for(client);
   const int64_t now_us = now_ms * 1'000;
   const int64_t empty_us = now_us + rate_.burst * token_us();
-  bucket = {client, std::clamp(bucket.full_at_us, now_us, empty_us) + tokens * token_us()};
+  if (bucket.client != client) bucket.full_at_us = std::min(bucket.full_at_us, empty_us);
+  bucket = {client, std::max(bucket.full_at_us, now_us) + tokens * token_us()};
 }
 
 }  // namespace bookstore::resilience

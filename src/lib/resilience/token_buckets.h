@@ -32,10 +32,10 @@ class TokenBuckets {
   // that an attacker cannot choose a set.
   base::DurationMs take(uint64_t client, int64_t tokens, base::SteadyMs now_ms);
 
-  // For a limit on failures, whose cost is known only afterwards. wait_ms() returns the time until
+  // For failures or other costs that are known only afterwards. wait_ms() returns the time until
   // the client has a token. It is 0 for a client that is not in the table, so that other clients'
-  // failures cannot block it. charge() takes `tokens` even if the bucket has too few, which leaves
-  // a debt of at most `tokens`.
+  // charges cannot block it. charge() takes `tokens` even if the bucket has too few, which leaves
+  // a debt. Debts add up, but a new client inherits none.
   base::DurationMs wait_ms(uint64_t client, base::SteadyMs now_ms) const;
   void charge(uint64_t client, int64_t tokens, base::SteadyMs now_ms);
 

@@ -23,14 +23,14 @@ TEST(TokenBuckets, IdleClientSavesAtMostTheBurst) {
   EXPECT_EQ(buckets.take(1, 2, 3'600'000), 2'000);
 }
 
-TEST(TokenBuckets, ChargeLeavesADebtOfAtMostItsTokens) {
+TEST(TokenBuckets, DebtsAddUp) {
   TokenBuckets buckets({.per_minute = 60, .burst = 3});
   buckets.charge(1, 2, 0);
   EXPECT_EQ(buckets.wait_ms(1, 0), 0);
   buckets.charge(1, 5, 0);
   EXPECT_EQ(buckets.wait_ms(1, 0), 5'000);
   buckets.charge(1, 5, 0);
-  EXPECT_EQ(buckets.wait_ms(1, 0), 6'000);
+  EXPECT_EQ(buckets.wait_ms(1, 0), 10'000);
 }
 
 TEST(TokenBuckets, ChargesThatFillTheTableDoNotMakeANewClientWait) {

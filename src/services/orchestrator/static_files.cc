@@ -134,16 +134,39 @@ absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
   return list;
 }
 
+bool is_registered(const api::Routes& routes, std::string_view path) {
+  return std::ranges::any_of(
+      routes.entries(), [&](const api::Routes::Entry& entry) { return entry.route->path == path; });
+}
+
+void add_file_route(api::Routes& routes, const PageRoute& listed,
+                    const std::shared_ptr<const api::StaticResponse>& file) {
+  // The handler owns its declaration and the texts to which that refers.
+  const auto texts = std::make_shared<const PageRoute>(listed);
+  const std::string_view type = texts->content_type;
+  const auto route = std::make_shared<const api::Route>(api::Route{
+      .method = "GET",
+      .path = texts->path,
+      .caller = api::Caller::kAnyone,
+      .limit = api::Limit::kStatic,
+      .dispatch = api::Dispatch::kNone,
+      .responses = {{.media = {type.substr(0, type.find(';'))}}},
+  });
+  routes.add(*route, [texts, route, file](api::Call& call) {
+    file->respond(call);
+    return api::Deferred();
+  });
+}
+
 }  // namespace
 
-absl::StatusOr<catalogue_routes::WebPages> add_static_files(http::Router& router,
+absl::StatusOr<catalogue_routes::WebPages> add_static_files(api::Routes& routes,
                                                             const std::filesystem::path& folder) {
   BOOKSTORE_ASSIGN_OR_RETURN(PageList list, read_page_list(folder));
   catalogue_routes::WebPages& pages = list.pages;
   size_t bytes_left = kAllBytesMax;
   for (const PageRoute& route : list.routes) {
-    if (pages.templates.contains(route.path) ||
-        router.match("GET", route.path).pattern == route.path)
+    if (pages.templates.contains(route.path) || is_registered(routes, route.path))
       return routes_file_error(folder, route.path + " is already registered");
     BOOKSTORE_ASSIGN_OR_RETURN(std::string bytes,
                                base::read_file(folder / route.file, kFileBytesMax));
@@ -158,9 +181,7 @@ absl::StatusOr<catalogue_routes::WebPages> add_static_files(http::Router& router
     const auto file = std::make_shared<const api::StaticResponse>(
         route.content_type, std::move(bytes), route.cache_control, pages.headers,
         base::read_file(folder / (route.file + ".br"), kFileBytesMax).value_or(""));
-    router.add("GET", route.path, [file](const std::shared_ptr<http::Exchange>& exchange) {
-      file->respond(*exchange);
-    });
+    add_file_route(routes, route, file);
   }
   return std::move(pages);
 }

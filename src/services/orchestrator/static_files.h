@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "absl/status/statusor.h"
+#include "api/call.h"
 #include "catalogue_routes/storefront.h"
-#include "http/router.h"
 
 namespace bookstore::orchestrator {
 
@@ -22,9 +22,9 @@ namespace bookstore::orchestrator {
 // served to clients that accept Brotli.
 //
 // Returns an error if routes.json or a listed file is invalid or unreadable, or beyond 1,000
-// routes, 8 MiB per file or 64 MiB in total. Call it after the API routes are installed, so that a
+// routes, 8 MiB per file or 64 MiB in total. Call it after the API routes are added, so that a
 // page that conflicts with one is detected.
-absl::StatusOr<catalogue_routes::WebPages> add_static_files(http::Router& router,
+absl::StatusOr<catalogue_routes::WebPages> add_static_files(api::Routes& routes,
                                                             const std::filesystem::path& folder);
 
 }  // namespace bookstore::orchestrator

@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "tests/fakes/orchestrator/fake_exchange.h"
+#include "tests/fakes/orchestrator/platform.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -38,6 +38,12 @@ class StaticFilesTest : public ::testing::Test {
         R"({"path":"/app-3f9a.js","file":"app-3f9a.js","content_type":"text/javascript","cache_control":"public, immutable"},)"
         R"({"path":"/serif.woff2","file":"serif.woff2","content_type":"font/woff2","cache_control":"public, immutable"})");
   }
+  absl::StatusOr<catalogue_routes::WebPages> load() {
+    api::Routes routes;
+    auto pages = add_static_files(routes, folder_);
+    Gateway(router_, platform_.backends.gateway_config(), {}, metrics_).serve(routes);
+    return pages;
+  }
   http::Response get(const std::string& path, http::Headers headers = {}) {
     return serve(router_, {.method = "GET", .path = path, .headers = std::move(headers)})
         ->response();
@@ -45,12 +51,15 @@ class StaticFilesTest : public ::testing::Test {
 
   std::filesystem::path folder_;
   const std::string script_ = "export const shelf = [" + std::string(20'000, ' ') + "];";
+  base::SystemClock clock_;
+  Platform platform_{kNoDatabase, clock_};
+  telemetry::Registry metrics_;
   http::Router router_;
 };
 
 TEST_F(StaticFilesTest, PagesAreReturnedWithMessagesAndSameOriginPolicy) {
   build();
-  const auto pages = add_static_files(router_, folder_);
+  const auto pages = load();
   ASSERT_TRUE(pages.ok());
   EXPECT_EQ(pages->templates.at("/orders/{id}"), "<!doctype html>");
   EXPECT_EQ(pages->messages.at("de").at("static.more"), "Mehr");
@@ -70,7 +79,7 @@ TEST_F(StaticFilesTest, PagesAreReturnedWithMessagesAndSameOriginPolicy) {
 
 TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
   build();
-  ASSERT_TRUE(add_static_files(router_, folder_).ok());
+  ASSERT_TRUE(load().ok());
   const http::Response gzipped = get("/app-3f9a.js", {{"Accept-Encoding", "br, gzip"}});
   EXPECT_EQ(gzipped.headers.get("Content-Encoding"), "gzip");
   EXPECT_LT(gzipped.body.size(), 200u);
@@ -82,7 +91,7 @@ TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
 TEST_F(StaticFilesTest, ServesBrotliFileOnlyToClientsThatAcceptIt) {
   build();
   write("app-3f9a.js.br", "compressed");
-  ASSERT_TRUE(add_static_files(router_, folder_).ok());
+  ASSERT_TRUE(load().ok());
   const http::Response brotli = get("/app-3f9a.js", {{"Accept-Encoding", "gzip, br"}});
   const http::Response gzipped = get("/app-3f9a.js", {{"Accept-Encoding", "gzip, br;q=0"}});
   EXPECT_EQ(brotli.body, "compressed");
@@ -94,7 +103,7 @@ TEST_F(StaticFilesTest, ServesBrotliFileOnlyToClientsThatAcceptIt) {
 TEST_F(StaticFilesTest, ServesOnlyListedFiles) {
   build();
   write("secret.txt", "s");
-  ASSERT_TRUE(add_static_files(router_, folder_).ok());
+  ASSERT_TRUE(load().ok());
   for (const char* path : {"/secret.txt", "/routes.json", "/../routes.json", "/order.html"})
     EXPECT_EQ(router_.match("GET", path).kind, http::Router::Match::Kind::kNotFound) << path;
 }
@@ -102,9 +111,8 @@ TEST_F(StaticFilesTest, ServesOnlyListedFiles) {
 TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
   const auto error_for = [&](const std::string& routes) {
     write_routes(routes);
-    http::Router router;
-    router.add("GET", "/v1/books", [](const std::shared_ptr<http::Exchange>&) {});
-    return std::string(add_static_files(router, folder_).status().message());
+    api::Routes added = platform_.routes;
+    return std::string(add_static_files(added, folder_).status().message());
   };
   const auto route = [](const std::string& path, const std::string& file,
                         const std::string& cache_control = "no-cache") {
@@ -124,13 +132,13 @@ TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
   EXPECT_THAT(error_for(route("/", "a.html", "")), HasSubstr("/ has no cache_control"));
   EXPECT_THAT(error_for(route("/", "a.html", "a\\r\\nSet-Cookie: b")), HasSubstr("cache_control"));
   EXPECT_THAT(error_for("1"), HasSubstr("a route is not an object"));
-  http::Router router;
+  api::Routes added;
   write("routes.json", R"({"headers":{"X\r":"y"},"routes":[]})");
-  EXPECT_THAT(std::string(add_static_files(router, folder_).status().message()),
+  EXPECT_THAT(std::string(add_static_files(added, folder_).status().message()),
               HasSubstr("a header has an invalid name"));
   write("routes.json", "{");
-  EXPECT_FALSE(add_static_files(router, folder_).ok());
-  EXPECT_FALSE(add_static_files(router, folder_ / "none").ok());
+  EXPECT_FALSE(add_static_files(added, folder_).ok());
+  EXPECT_FALSE(add_static_files(added, folder_ / "none").ok());
 }
 
 }  // namespace

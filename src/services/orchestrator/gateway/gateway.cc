@@ -188,8 +188,8 @@ void Gateway::serve(const api::Routes& routes) {
     const bool is_declared = std::ranges::any_of(served_, [&](const api::Route* route) {
       return route->method == added.method && route->path == added.pattern;
     });
-    BOOKSTORE_CHECK(is_declared || !added.pattern.starts_with("/admin"), added.method, " ",
-                    added.pattern, " must be registered through the gateway");
+    BOOKSTORE_CHECK(is_declared, added.method, " ", added.pattern,
+                    " must be registered through the gateway");
   }
 }
 

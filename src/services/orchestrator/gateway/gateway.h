@@ -44,7 +44,7 @@ class Gateway {
           telemetry::Registry& metrics);
 
   // Adds `routes` to the router, except for the operator routes if those are disabled. CHECK-fails
-  // if the router has an /admin route that was added in another way.
+  // if the router has a route that was added in another way.
   void serve(const api::Routes& routes);
 
   // Returns the server's rule for the routes served so far that declare a larger body.

@@ -134,15 +134,18 @@ TEST_F(GatewayTest, OtherErrorIsShownOnlyForADamagedRowOnAnAdminRoute) {
 
 TEST_F(GatewayTest, UnprotectedRouteFailsCheck) {
   ::testing::GTEST_FLAG(death_test_style) = "threadsafe";  // The platform runs threads.
-  platform_.router.add("POST", "/admin/v1/sample", nullptr);
-  EXPECT_DEATH(platform_.gateway.serve({}), "POST /admin/v1/sample must be registered");
+  platform_.router.add("POST", "/sample", nullptr);
+  EXPECT_DEATH(platform_.gateway.serve({}), "POST /sample must be registered");
   api::Route route = kSampleRoute;
   route.scope = "";
   EXPECT_DEATH(call_route(route, nullptr), "needs a scope");
   route.caller = api::Caller::kAnyone;
   EXPECT_DEATH(call_route(route, nullptr), "must be for operators");
   route.path = "/v1/sample";
-  EXPECT_DEATH(call_route(route, nullptr), "needs a limit");
+  for (const auto limit : {kSampleRoute.limit, api::Limit::kNone, api::Limit::kStatic}) {
+    route.limit = limit;
+    EXPECT_DEATH(call_route(route, nullptr), "needs a limit");
+  }
 }
 
 TEST(DeclarationCheck, UndeclaredProblemOrStatusFailsTheTest) {

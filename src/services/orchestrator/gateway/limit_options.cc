@@ -9,7 +9,9 @@ LimitOptions::LimitOptions()
     : LimitOptions(configuration::options_of(configuration::kOrchestrator)) {}
 
 LimitOptions::LimitOptions(const process::Options& values)
-    : client_concurrency(values.integer("client-concurrency")),
+    : request_time{.per_minute = values.integer("request-time-rate"),
+                   .burst = values.integer("request-time-burst")},
+      client_concurrency(values.integer("client-concurrency")),
       client_connections(values.integer("client-connections")),
       client_streams(values.integer("client-streams")),
       order_streams(values.integer("order-streams")),

@@ -18,7 +18,7 @@ inline constexpr size_t kRequestKinds = static_cast<size_t>(api::Limit::kNone);
 
 // By api::Limit. In the options --NAME-rate and --NAME-burst, in metrics and in logs.
 inline constexpr std::array<std::string_view, kRequestKinds> kRateLimitNames = {
-    "checkout", "search", "browse", "order", "key-lookup", "order-link", "failed-auth"};
+    "checkout", "search", "browse", "order", "key-lookup", "order-link", "failed-auth", "static"};
 
 // The command-line options of the request limits (request_limits.h). A client limit of 0 is
 // disabled. "Streams" are event streams and long polls.
@@ -27,8 +27,9 @@ struct LimitOptions {
   explicit LimitOptions(const process::Options& values);
 
   std::array<Rate, kRequestKinds> rates;  // By api::Limit.
-  int64_t client_concurrency;             // Running requests of one kind.
-  int64_t client_connections;             // Enforced by the HTTP server.
+  Rate request_time;           // A token is a millisecond of a running request of one kind.
+  int64_t client_concurrency;  // Running requests of one kind.
+  int64_t client_connections;  // Enforced by the HTTP server.
   int64_t client_streams;
   int64_t order_streams;
   int64_t streams;      // Of all clients. 0 selects the default.

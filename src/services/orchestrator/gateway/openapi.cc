@@ -213,7 +213,7 @@ constexpr api::Route kGetOpenApiDocument{
     .summary = "Get the OpenAPI document",
     .description = "Returns this OpenAPI 3.1 document.",
     .caller = api::Caller::kAnyone,
-    .limit = api::Limit::kNone,
+    .limit = api::Limit::kStatic,
     .dispatch = api::Dispatch::kNone,
     .parameters = {{"If-None-Match"}},
     .responses = {{200, "The OpenAPI document.", "OpenApiDocument", {"ETag", "Cache-Control"}},

@@ -1,5 +1,6 @@
 #include "orchestrator/gateway/request_limits.h"
 
+#include <algorithm>
 #include <atomic>
 #include <cstring>
 #include <mutex>
@@ -21,6 +22,8 @@ namespace {
 constexpr base::DurationMs kClientQueueTimeoutMs = 2'000;
 constexpr base::DurationMs kConcurrencyRetryMs = 1'000;
 constexpr base::DurationMs kStreamRetryMs = 5'000;
+// Queries end by then, so a longer request indicates a stalled process and not costly input.
+constexpr base::DurationMs kChargedTimeMaxMs = api::kCommandTimeoutMs;
 
 struct LimitedRoute {
   const api::Route& declared;
@@ -49,6 +52,21 @@ class SlotExchange final : public http::ForwardingExchange {
   std::atomic<bool> released_ = false;
 };
 
+// Reports the time until its destruction. That includes the compression of the response and any
+// work that continues after the response or a disconnect.
+class TimedExchange final : public http::ForwardingExchange {
+ public:
+  TimedExchange(std::shared_ptr<http::Exchange> exchange, const base::Clock& clock,
+                std::function<void(base::DurationMs)> report)
+      : ForwardingExchange(std::move(exchange)), clock_(clock), report_(std::move(report)) {}
+  ~TimedExchange() override { report_(clock_.steady_ms() - started_ms_); }
+
+ private:
+  const base::Clock& clock_;
+  const base::SteadyMs started_ms_ = clock_.steady_ms();
+  const std::function<void(base::DurationMs)> report_;
+};
+
 // Turns a long poll into a plain request. A server may ignore any preference (RFC 7240).
 class ExchangeWithoutWait final : public http::ForwardingExchange {
  public:
@@ -71,10 +89,11 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
 
   RequestLimiter(const LimitOptions& options, const Authentication& auth,
                  telemetry::Registry& metrics)
-      : auth_(auth), slots_(options) {
+      : auth_(auth), rates_(options.rates), time_buckets_(options.request_time), slots_(options) {
     base::SystemRandom random;
     hash_key_ = std::to_string(random.next()) + "." + std::to_string(random.next());
-    std::vector<std::string_view> limits = {"concurrency", "streams", "connections"};
+    std::vector<std::string_view> limits = {"concurrency", "streams", "connections",
+                                            "request-time"};
     for (size_t kind = 0; kind < kRequestKinds; ++kind) {
       buckets_.emplace_back(options.rates[kind]);
       limits.push_back(kRateLimitNames[kind]);
@@ -99,7 +118,9 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     if (declared.limit == api::Limit::kFailedAuthentication)
       return route->handler(std::move(exchange));
     const int64_t cost = declared.cost != nullptr ? declared.cost(request) : 1;
+    if (client && !has_time_left(*client, declared.limit, *exchange)) return;
     if (client && !take_tokens(*client, declared.limit, cost, *exchange)) return;
+    if (declared.limit == api::Limit::kStatic) return run_timed(route, client, std::move(exchange));
     if (declared.waits == api::Waits::kAlways ||
         (declared.waits == api::Waits::kIfPreferred && api::preferred_wait_ms(request.headers) > 0))
       return run_stream(route, client, std::move(exchange));
@@ -136,7 +157,7 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     if (limit == api::Limit::kFailedAuthentication)
       return request.headers.has("Authorization") || request.headers.has("Cookie");
     // An expired token must not prevent a sale.
-    if (limit == api::Limit::kCheckout) return false;
+    if (limit == api::Limit::kCheckout || limit == api::Limit::kStatic) return false;
     const auto token = api::bearer_token(request.header("Authorization"));
     return token && !shopper_of(*token);
   }
@@ -149,6 +170,37 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     lock.unlock();
     if (wait_ms > 0) reject(exchange, kRateLimitNames[kind], wait_ms);
     return wait_ms == 0;
+  }
+
+  // Each kind has its own time, so that a neighbour's searches cannot prevent a purchase.
+  static uint64_t time_key(uint64_t client, api::Limit kind) {
+    return client + static_cast<uint64_t>(kind);
+  }
+
+  // Responds with 429 and returns false if the client has used up its processing time.
+  bool has_time_left(uint64_t client, api::Limit kind, http::Exchange& exchange) {
+    std::unique_lock lock(mutex_);
+    const base::DurationMs wait_ms =
+        time_buckets_.wait_ms(time_key(client, kind), auth_.clock.steady_ms());
+    lock.unlock();
+    if (wait_ms > 0) reject(exchange, "request-time", wait_ms);
+    return wait_ms == 0;
+  }
+
+  // The cost of a request depends on its input and on the shop's data, so it is measured and
+  // charged afterwards. A checkout is exempt, because it mostly waits for the payment provider.
+  void run_timed(const RoutePtr& route, Client client, ExchangePtr exchange) {
+    const api::Limit kind = route->declared.limit;
+    if (!client || kind == api::Limit::kCheckout ||
+        rates_[static_cast<size_t>(kind)].per_minute == 0)
+      return route->handler(std::move(exchange));
+    const auto charge = [self = shared_from_this(),
+                         key = time_key(*client, kind)](base::DurationMs elapsed_ms) {
+      const std::lock_guard lock(self->mutex_);
+      self->time_buckets_.charge(key, std::min(elapsed_ms, kChargedTimeMaxMs),
+                                 self->auth_.clock.steady_ms());
+    };
+    route->handler(std::make_shared<TimedExchange>(std::move(exchange), auth_.clock, charge));
   }
 
   void run_stream(const RoutePtr& route, Client client, ExchangePtr exchange) {
@@ -179,17 +231,19 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     std::unique_lock lock(mutex_);
     // The callback needs no reference to this object, because release() calls it.
     const auto verdict = slots_.acquire(client, route->declared.limit, [=, this] {
-      exchange->post([self = shared_from_this(), route, deadline_ms,
+      exchange->post([self = shared_from_this(), route, client, deadline_ms,
                       held = hold_slot(client, route->declared.limit, exchange)] {
         if (held->closed()) return;
-        if (self->auth_.clock.steady_ms() <= deadline_ms) return route->handler(held);
+        if (self->auth_.clock.steady_ms() <= deadline_ms)
+          return self->run_timed(route, client, held);
         self->reject(*held, "concurrency", kConcurrencyRetryMs);
       });
     });
     lock.unlock();
     switch (verdict) {
       case RequestSlots::Verdict::kRun:
-        return route->handler(hold_slot(client, route->declared.limit, std::move(exchange)));
+        return run_timed(route, client,
+                         hold_slot(client, route->declared.limit, std::move(exchange)));
       case RequestSlots::Verdict::kQueued:
         return;
       case RequestSlots::Verdict::kQueueFull:
@@ -230,10 +284,12 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
   }
 
   const Authentication auth_;
+  const std::array<Rate, kRequestKinds> rates_;
   std::string hash_key_;
   std::map<std::string_view, telemetry::Counter*> limited_;  // By the name of the limit.
   mutable std::mutex mutex_;                                 // Guards the members below.
   std::vector<resilience::TokenBuckets> buckets_;            // By api::Limit.
+  resilience::TokenBuckets time_buckets_;                    // By time_key().
   RequestSlots slots_;
 };
 

@@ -17,6 +17,7 @@ using RequestLimits =
 // thread.
 //
 // - A request that exceeds its client's rate gets 429 `rate_limited` with Retry-After.
+// - So does a request whose client has used up its processing time for that kind of request.
 // - Requests beyond a client's concurrency wait for at most two seconds, and then get that 429.
 // - Without a free stream slot, an event stream gets that 429 and a long poll responds immediately.
 // - If only the reserved connections are left, a request gets 503 `overloaded`.

@@ -94,7 +94,9 @@ TEST_F(RequestLimitsTest, EveryPublicRouteHasARateLimit) {
   limits_.rates.fill({.per_minute = 1, .burst = 1});
   start();
   for (const http::Route& route : router_.routes()) {
-    if (!route.pattern.starts_with("/v1/")) continue;
+    if (route.pattern.starts_with("/admin") || route.pattern == "/healthz" ||
+        route.pattern.starts_with("/readyz"))
+      continue;
     send(kPupil, route.pattern, {}, route.method.c_str());
     EXPECT_EQ(send(kPupil, route.pattern, {}, route.method.c_str())->response().status, 429)
         << route.method << " " << route.pattern;
@@ -146,6 +148,46 @@ TEST_F(RequestLimitsTest, LongSearchQueryCostsMoreTokens) {
   EXPECT_EQ(search(200), 200);
   EXPECT_EQ(search(200), 429);
   EXPECT_EQ(search(10), 200);
+}
+
+TEST_F(RequestLimitsTest, CostlyRequestsGetAQuarterOfTheTimeAfterTheBurst) {
+  start();
+  hold_ = true;
+  base::DurationMs used_ms = 0;
+  for (int second = 0; second < 600 || !held_.empty(); ++second) {
+    clock_.advance(1'000);
+    for (; !held_.empty(); used_ms += 1'000) take_held()->respond({.status = 200});
+    for (int i = 0; i < 4; ++i) send(kPupil, "/v1/books");
+  }
+  EXPECT_NEAR(used_ms, 60'000 + 150'000, 4'000);
+  hold_ = false;
+  EXPECT_EQ(status(kPupil, "/v1/books"), 429);
+  EXPECT_EQ(status(kOtherPupil, "/v1/books"), 200);
+  EXPECT_EQ(send(kPupil, "/v1/quotes", {}, "POST")->response().status, 200);
+}
+
+TEST_F(RequestLimitsTest, CheckoutsAndLongPollsUseNoRequestTime) {
+  start();
+  hold_ = true;
+  for (int round = 0; round < 100; ++round) {
+    send(kPupil, "/v1/checkout", {}, "POST");
+    send(kPupil, order_path(1), {{"Prefer", "wait=30"}});
+    ASSERT_EQ(held_.size(), 2u) << round;
+    clock_.advance(5'000);
+    while (!held_.empty()) take_held()->respond({.status = 200});
+  }
+}
+
+TEST_F(RequestLimitsTest, ClientMayCheckFivePaymentsPerSecond) {
+  start();
+  const auto admitted = [&] {
+    int count = 0;
+    while (send(kPupil, order_path(1) + "/payment", {}, "POST")->response().status == 200) ++count;
+    return count;
+  };
+  EXPECT_EQ(admitted(), 75);
+  clock_.advance(1'000);
+  EXPECT_EQ(admitted(), 5);
 }
 
 TEST_F(RequestLimitsTest, InvalidCredentialsAreLimitedButValidOnesPass) {
@@ -253,6 +295,7 @@ TEST_F(RequestLimitsTest, LastConnectionsAreReservedForOperatorsAndProbes) {
   for (int i = 0; i < 14; ++i) ASSERT_FALSE(send(kLoopbackClient, "/v1/books")->has_response());
   hold_ = false;
   EXPECT_EQ(status(kPupil, "/v1/books"), 503);
+  EXPECT_EQ(status(kPupil, "/openapi.json"), 200);
   EXPECT_EQ(status(kPupil, "/healthz"), 200);
   EXPECT_EQ(status(kPupil, order_path(1) + "/events", {{"Authorization", operator_bearer()}}), 200);
 }

@@ -181,11 +181,11 @@ api::Result book_page(const PageSources& sources, api::Call& call) {
   return responder.page(kBookPagePattern, book_html(responder.settings(), listed->book, available));
 }
 
-// A page that needs no database, and therefore no limit. The web build supplies the paths.
+// A page that needs no database. The web build supplies the paths.
 constexpr api::Route kPlainPage{
     .method = "GET",
     .caller = api::Caller::kAnyone,
-    .limit = api::Limit::kNone,
+    .limit = api::Limit::kStatic,
     .dispatch = api::Dispatch::kNone,
     .responses = {{.media = {"text/html"}}},
 };
@@ -359,7 +359,7 @@ constexpr api::Route kRobots{
     .method = "GET",
     .path = "/robots.txt",
     .caller = api::Caller::kAnyone,
-    .limit = api::Limit::kNone,
+    .limit = api::Limit::kStatic,
     .dispatch = api::Dispatch::kNone,
     .responses = {{.media = {"text/plain"}}},
 };

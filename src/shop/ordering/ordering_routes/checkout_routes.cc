@@ -327,6 +327,9 @@ api::DeferredResult start_payment_check(const Services& services, const PaymentC
   return api::Deferred();
 }
 
+// A check may call the payment provider, whose rate limit all buyers share.
+constexpr int64_t kPaymentCheckTokens = 4;
+
 constexpr api::Route kCheckOrderPayment{
     .method = "POST",
     .path = "/v1/orders/{id}/payment",
@@ -341,6 +344,7 @@ constexpr api::Route kCheckOrderPayment{
         "this call, but only this call returns the `client_secret`.",
     .caller = api::Caller::kCustomer,
     .limit = api::Limit::kOrder,
+    .cost = [](const http::Request&) { return kPaymentCheckTokens; },
     .dispatch = api::Dispatch::kPurchase,
     .starts_on_http_thread = true,
     .parameters = {{"id", "OrderId"}},

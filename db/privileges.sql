@@ -64,6 +64,7 @@ GRANT EXECUTE ON FUNCTION executor.fence_participants TO :"executor";
 GRANT USAGE ON SCHEMA inventory TO :"inventory";
 GRANT SELECT, UPDATE (highest) ON inventory.fencing_token TO :"inventory";
 GRANT SELECT, UPDATE ON inventory.stock TO :"inventory";
+GRANT SELECT ON inventory.off_sale TO :"inventory";
 GRANT SELECT, INSERT, UPDATE ON inventory.participant TO :"inventory";
 
 -- Payment, which also runs the sandbox provider.

@@ -48,7 +48,7 @@ function StoredBook({ id, onDone, onCopy }: EditorEvents & { id: string }) {
       {!confirming && <button type="button" className="button second" onClick={() => setConfirming(true)}>Take off sale</button>}
     </BookForm>
     {confirming && <div className="notice">
-      <p>The shop will no longer show or sell {nameOf(book)}. Existing orders are still executed. Import or add it again to restore it.</p>
+      <p>The shop will no longer show or sell {nameOf(book)}. Paid orders still need to be shipped. Orders that await a payment or a review will fail without a charge. Import or add it again to restore it.</p>
       <p className="actions"><button type="button" className="button" onClick={remove}>Take it off sale</button> <button type="button" className="button second" onClick={() => setConfirming(false)}>Cancel</button></p>
     </div>}
     {alert}

@@ -33,9 +33,11 @@ constexpr Statement kLockFence{"SELECT highest, cluster_id FROM inventory.fencin
 constexpr Statement kLockOrders{
     "SELECT order_id, state, reason, book_ids, quantities, clock FROM inventory.participant "
     "WHERE order_id = ANY ($1::text[]) ORDER BY order_id FOR UPDATE"};
-constexpr Statement kLockStock{
-    "SELECT book_id, free FROM inventory.stock WHERE book_id = ANY ($1::text[]) "
-    "ORDER BY book_id FOR UPDATE"};
+// Locks the stock rows for Prepare. A book that is off sale has no free copy.
+constexpr Statement kLockStock{R"(
+  SELECT book_id,
+    coalesce((SELECT 0 FROM inventory.off_sale WHERE book_id = stock.book_id), free) AS free
+  FROM inventory.stock WHERE book_id = ANY ($1::text[]) ORDER BY book_id FOR UPDATE)"};
 // Locks the stock rows for Commit and Abort: the books of those orders that hold stock.
 constexpr Statement kLockHeldStock{
     "SELECT book_id, free FROM inventory.stock WHERE book_id = ANY (ARRAY("

@@ -139,8 +139,9 @@ constexpr api::Route kDeleteBook{
     .id = "deleteBook",
     .summary = "Remove a book from sale",
     .description =
-        "Removes a book from the shop, so that it can no longer be viewed or ordered. Existing "
-        "orders are not affected. Importing the book again restores it.",
+        "Removes a book from the shop, so that it can no longer be viewed or ordered. An order "
+        "that has no copy yet, such as one in review, fails without a charge. Paid orders and the "
+        "copies on hand remain. Importing the book again restores it.",
     .scope = operators::kCatalogue,
     .audit = "book.delete",
     .parameters = {{"id", "BookId"}},

@@ -76,6 +76,16 @@ class ImportTest : public testing::Test {
     return query_int("SELECT count(*) AS n FROM inventory.published_audit");
   }
 
+  int64_t shortfalls() {
+    return query_int("SELECT count(*) AS n FROM inventory.published_shortfalls");
+  }
+  // Returns true if inventory holds a copy of book "a" for a new order.
+  bool try_reserve() {
+    return call_inventory(inventory::Phase::kPrepare,
+                          ids::make_order_id(database_->clock(), random_).value,
+                          1) == inventory::ResultCode::kPrepared;
+  }
+
   // Sells and ships `quantity` copies of book "a".
   void ship(int64_t quantity) {
     const std::string order_id = reserve(quantity), change = std::to_string(-quantity);
@@ -220,6 +230,89 @@ TEST_F(ImportTest, ImportRestoresRemovedBook) {
   load(kHeader + row("a", 940, 7));
   EXPECT_EQ(free(), 7);
   EXPECT_EQ(audit_violations(), 0);
+}
+
+TEST_F(ImportTest, RemovedBookCannotBeHeldUntilItIsAddedAgain) {
+  const std::function<void()> removals[] = {
+      [&] { EXPECT_TRUE(*remove_book("a", database_->pool(), database_->deadline())); },
+      [&] { load("id,status\na,draft\n"); },
+      [&] { load(kHeader + row("b", 940, 1), {.remove_missing = true}); }};
+  for (const auto& remove : removals) {
+    load(kHeader + row("a", 940, 7));
+    const std::string sold = reserve(1), released = reserve(1);
+    remove();
+    sell(sold);
+    call_inventory(inventory::Phase::kAbort, released, 0);
+    EXPECT_FALSE(try_reserve());
+    EXPECT_EQ(shortfalls(), 0) << "the sold copies are still on hand";
+  }
+  EXPECT_EQ(free(), 4);
+  EXPECT_EQ(audit_violations(), 0);
+}
+
+TEST_F(ImportTest, RowThatRemovesABookAlsoCountsIt) {
+  load(kHeader + row("a", 940, 2));
+  sell(reserve(1));
+  for (const char* file :
+       {"id,status,stock\na,sold,0\n", "id,status,stock\na,verkauft,2\n", "id,status\na,sold\n",
+        "id,is_sold\na,yes\n", "id,status,stock\na,archived,0\n",
+        "id,status,stock,exported_stock\na,sold,0,0\n"}) {
+    load(kHeader + row("a", 940, 2));
+    EXPECT_EQ(load(file, {.dry_run = true}).recounts.count, 1u) << file;
+    EXPECT_EQ(free(), 1) << file;
+    EXPECT_EQ(load(file).withdrawn, 1) << file;
+    EXPECT_EQ(free(), -1) << file;
+    EXPECT_EQ(shortfalls(), 1) << file;
+  }
+  EXPECT_EQ(audit_violations(), 0);
+}
+
+TEST_F(ImportTest, SoldRowCountsABookThatWasRemovedBeforeAndOutdatesOlderFiles) {
+  load(kHeader + row("a", 940, 1));
+  load("id,status\na,reserved\n");
+  const base::WallMs before_the_sale = now();
+  load("id,status\na,sold\n");
+  load(kHeader + row("a", 940, 1), {.counted_at_ms = before_the_sale});
+  EXPECT_EQ(free(), 0);
+}
+
+TEST_F(ImportTest, DraftDoesNotCountABookThatALaterBatchOffers) {
+  load(kHeader + row("a", 940, 7));
+  ship(2);
+  std::string file = "id,title,price,status,stock\na,Dune,9 EUR,draft,0\n";
+  for (int i = 0; i < 100; ++i) file += "b" + std::to_string(i) + ",Emma,9 EUR,draft,0\n";
+  load(file + "a,Dune,9 EUR,active,7\n");
+  EXPECT_EQ(free(), 5);
+  EXPECT_TRUE(try_reserve());
+}
+
+TEST_F(ImportTest, RepeatedCountOutdatesEarlierOnes) {
+  load(kHeader + row("a", 940, 1));
+  for (const int shipped : {0, 1}) {
+    if (shipped > 0) ship(shipped);
+    const base::WallMs second = now(), third = now();
+    load(kHeader + row("a", 940, 1), {.counted_at_ms = third});
+    EXPECT_EQ(load(kHeader + row("a", 940, 5), {.counted_at_ms = second}).outdated_counts, 1u);
+    EXPECT_EQ(free(), 1 - shipped);
+  }
+}
+
+TEST_F(ImportTest, UnsentParcelIsAddedUnlessARepeatedCountHasIncludedIt) {
+  const auto adjust = [&](const std::string& arguments) {
+    query_int("SELECT 0 AS n FROM inventory.adjust_stock(" + arguments + ")");
+  };
+  load(kHeader + row("a", 940, 3));
+  sell(reserve(1));
+  adjust("'shipment', 'shp_1', '{a}', '{-1}', '{-1}'");
+  EXPECT_EQ(load(kHeader + row("a", 940, 3)).repeated_counts, 1u);
+  adjust("'never_sent', 'shp_1', '{a}', '{1}', '{1}'");
+  EXPECT_EQ(free(), 2);
+
+  adjust("'shipment', 'shp_2', '{a}', '{-1}', '{-1}'");
+  adjust("'refund', 'ref_1', '{a}', '{1}', '{0}'");
+  load(kHeader + row("a", 940, 3));
+  adjust("'never_sent', 'shp_2', '{a}', '{1}', '{1}'");
+  EXPECT_EQ(free(), 2) << "the till has sold the returned copy";
 }
 
 TEST_F(ImportTest, RecountOptionAppliesRepeatedCount) {

@@ -32,6 +32,7 @@ bool is_same_offer(const Book& given, const Book& stored) {
 
 bool may_be_count_of(const BookRow& row, const Book& stored) {
   const Book& given = row.book;
+  if (row.action != RowAction::kUpsert) return false;
   if (!row.stock || given.price.minor != 0 || !given.condition_note.empty()) return false;
   const bool has_condition = is_used_offer(given) || row.replaced.contains(Field::kCondition);
   return !has_condition || given.condition == stored.condition;

@@ -89,6 +89,7 @@ class Importer {
 
   absl::StatusOr<ImportReport> finish(SourceSummary source, std::string read_error) {
     BOOKSTORE_RETURN_IF_ERROR(flush());
+    BOOKSTORE_RETURN_IF_ERROR(write_withdrawn_counts());
     const std::vector<std::string>& of_batches = report_.source.warnings;
     source.warnings.insert(source.warnings.begin(), of_batches.begin(), of_batches.end());
     report_.source = std::move(source);
@@ -120,8 +121,28 @@ class Importer {
             state_.options, pool_, after(kBatchTimeoutMs),
             [this](auto& transaction) { return import_batch(transaction, batch_, state_); }));
     state_.imported.merge(result.imported);
+    for (const auto& [id, copies] : result.withdrawn_counts) withdrawn_counts_[id] = copies;
     add_batch_report(std::move(result.report), report_);
     batch_.clear();
+    return absl::OkStatus();
+  }
+
+  // Runs last, because any other row may offer the same book: a shop system gives the draft copy of
+  // a product the identifiers of the original.
+  absl::Status write_withdrawn_counts() {
+    std::erase_if(withdrawn_counts_,
+                  [this](const auto& count) { return state_.imported.contains(count.first); });
+    while (!withdrawn_counts_.empty()) {
+      CopiesById counts;
+      while (!withdrawn_counts_.empty() && counts.size() < kBatchRows)
+        counts.insert(withdrawn_counts_.extract(withdrawn_counts_.begin()));
+      BOOKSTORE_ASSIGN_OR_RETURN(
+          ImportReport report,
+          run_transaction<ImportReport>(
+              state_.options, pool_, after(kBatchTimeoutMs),
+              [&](auto& transaction) { return import_counts(transaction, counts, state_); }));
+      add_batch_report(std::move(report), report_);
+    }
     return absl::OkStatus();
   }
 
@@ -143,6 +164,7 @@ class Importer {
   const base::Clock& clock_;
   std::vector<SourceRecord> batch_;
   std::vector<std::string> skipped_names_;
+  CopiesById withdrawn_counts_;
   ImportReport report_;
 };
 

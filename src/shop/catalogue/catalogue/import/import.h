@@ -50,8 +50,8 @@ absl::StatusOr<ImportReport> import_source(BookSource& source, postgres::Pool& p
                                            const ImportOptions& options = {},
                                            const ImportProgress& progress = {});
 
-// Writes `rows`, which must have passed validate(), in the caller's transaction. The report numbers
-// them from 1.
+// Writes `rows`, which must have passed validate() and be for sale, in the caller's transaction.
+// The report numbers them from 1.
 absl::StatusOr<ImportReport> import_rows(postgres::Transaction& transaction,
                                          std::span<const BookRow> rows,
                                          const ImportOptions& options);
@@ -62,7 +62,8 @@ absl::StatusOr<ImportReport> import_books(std::span<const BookRow> rows,
                                           base::Deadline deadline);
 
 // Deletes a book and its cover from the catalogue. Returns false if it does not exist. Orders and
-// the stock row are kept, so a later import restores the book.
+// the stock row are kept, so a later import restores the book. Until then, inventory holds no
+// further copy for an order.
 absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& pool,
                                  base::Deadline deadline);
 

@@ -93,7 +93,20 @@ class ImportBatch {
       // Last, because it locks stock rows, which checkouts need, until the commit.
       BOOKSTORE_RETURN_IF_ERROR(write_stock());
     }
-    return BatchResult{std::move(report_), std::move(imported_)};
+    return BatchResult{std::move(report_), std::move(imported_), std::move(withdrawn_counts_)};
+  }
+
+  absl::StatusOr<ImportReport> run(const CopiesById& counts) {
+    std::vector<std::string> ids;
+    for (const auto& [id, copies] : counts) {
+      ids.push_back(id);
+      accepted_[id].stock = copies;
+    }
+    // Takes the import lock.
+    BOOKSTORE_RETURN_IF_ERROR(Store::find_for_import(transaction_, {}, {}).status());
+    BOOKSTORE_RETURN_IF_ERROR(read_counts(ids));
+    BOOKSTORE_RETURN_IF_ERROR(write_stock());
+    return std::move(report_);
   }
 
  private:
@@ -116,12 +129,17 @@ class ImportBatch {
       ids.push_back(book.id);
       books_[ids.back()] = std::move(book);
     }
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                               transaction_.query(kStoredCounts, {ids, options_.counted_at_ms}));
-    BOOKSTORE_ASSIGN_OR_RETURN(counts_, postgres::by_key<StoredCount>(rows));
+    BOOKSTORE_RETURN_IF_ERROR(read_counts(ids));
     if (options_.supplier_feed) return absl::OkStatus();
     BOOKSTORE_ASSIGN_OR_RETURN(
         cover_urls_, postgres::by_key<std::string>(transaction_.query(kStoredCoverUrls, {ids})));
+    return absl::OkStatus();
+  }
+
+  absl::Status read_counts(const std::vector<std::string>& ids) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                               transaction_.query(kStoredCounts, {ids, options_.counted_at_ms}));
+    BOOKSTORE_ASSIGN_OR_RETURN(counts_, postgres::by_key<StoredCount>(rows));
     return absl::OkStatus();
   }
 
@@ -149,6 +167,7 @@ class ImportBatch {
     const auto match = match_offer(row, books_);
     if (const auto* problem = std::get_if<RowProblem>(&match)) return reject(record, *problem);
     if (row.action == RowAction::kUpsert) return accept(record, row, std::get<OfferMatch>(match));
+    keep_withdrawn_count(record, row, std::get<OfferMatch>(match).id);
     withdraw(record, row.action, std::get<OfferMatch>(match));
   }
 
@@ -256,6 +275,15 @@ class ImportBatch {
     if (!changes.empty()) report_.changes.add(row.book.id + ": " + changes);
   }
 
+  // The book may have been removed before, and paid orders may still need its copies.
+  void keep_withdrawn_count(const SourceRecord& record, const BookRow& row, const std::string& id) {
+    if (row.action != RowAction::kWithdraw || !counts_.contains(id)) return;
+    for (const RowProblem& warning : record.warnings)
+      if (warning.field == "stock") report_.warnings.add(message(record, warning));
+    if (row.stock && (options_.recount || row.stock != row.exported_stock))
+      withdrawn_counts_[id] = *row.stock;
+  }
+
   void withdraw(const SourceRecord& record, RowAction action, const OfferMatch& match) {
     const auto skip = [&](const char* reason) {
       report_.skip({record.line, reason, record.label});
@@ -343,6 +371,7 @@ class ImportBatch {
   std::map<std::string, std::string> cover_urls_;  // Not read for a feed.
   std::map<std::string, BookRow> accepted_;
   std::set<std::string> withdrawn_;
+  CopiesById withdrawn_counts_;
   LinesById imported_;
   ImportReport report_;
 };
@@ -353,6 +382,11 @@ absl::StatusOr<BatchResult> import_batch(postgres::Transaction& transaction,
                                          std::span<const SourceRecord> records,
                                          const ImportState& state) {
   return ImportBatch(transaction, state).run(records);
+}
+
+absl::StatusOr<ImportReport> import_counts(postgres::Transaction& transaction,
+                                           const CopiesById& counts, const ImportState& state) {
+  return ImportBatch(transaction, state).run(counts);
 }
 
 }  // namespace bookstore::catalogue

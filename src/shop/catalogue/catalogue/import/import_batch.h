@@ -11,6 +11,7 @@ namespace bookstore::catalogue {
 
 // Maps the id of each imported book to its line in the file.
 using LinesById = std::unordered_map<std::string, size_t>;
+using CopiesById = std::unordered_map<std::string, int64_t>;
 
 // What a batch needs to know about the import that it belongs to.
 struct ImportState {
@@ -21,11 +22,16 @@ struct ImportState {
 struct BatchResult {
   ImportReport report;
   LinesById imported;
+  CopiesById withdrawn_counts;  // Of the rows that are not for sale. Not written yet.
 };
 
 // Applies validated records in their order. Takes the import lock.
 absl::StatusOr<BatchResult> import_batch(postgres::Transaction& transaction,
                                          std::span<const SourceRecord> records,
                                          const ImportState& state);
+
+// Applies stock counts, also of books that are not in the catalogue. Takes the import lock.
+absl::StatusOr<ImportReport> import_counts(postgres::Transaction& transaction,
+                                           const CopiesById& counts, const ImportState& state);
 
 }  // namespace bookstore::catalogue

@@ -55,6 +55,7 @@ enum class Column {
   kCurrency,
   kStatus,
   kHidden,   // True for a product that is not for sale.
+  kSold,     // Like kHidden, but no copy is left.
   kOnline,   // Like kStatus, but only in a file in which some product is online.
   kShipped,  // False for a product that is not shipped.
   kGiftCard,
@@ -94,7 +95,7 @@ inline constexpr auto kColumnNames = std::to_array<std::string_view>({
     "narrators", "publisher", "binding", "series", "volume", "other_titles", "year",
     "publication_date", "language", "subjects", "edition", "page_count", "condition",
     "condition_note", "jacket", "title", "description", "cover_url", "supplier_availability",
-    "embargo_date", "sales_rank", "staff_pick", "currency", "status", "hidden", "online",
+    "embargo_date", "sales_rank", "staff_pick", "currency", "status", "hidden", "is_sold", "online",
     "requires_shipping", "gift_card", "id", "record_id", "price", "price_minor", "list_price",
     "sale_price", "sale_start", "sale_end", "shelf_location", "protected_fields",
     "release_fields", "stock", "in_stock", "exported_stock", "signed", "author_role",

@@ -58,13 +58,15 @@ std::optional<RowProblem> read_status(Row& row) {
   std::optional<RowProblem> unknown;
   for (const Cell& cell : row.cells.list) {
     const bool online = cell.column == Column::kOnline && row.conventions.sells_online;
-    if (cell.column != Column::kStatus && cell.column != Column::kHidden && !online) continue;
+    const bool hides = cell.column == Column::kHidden || cell.column == Column::kSold;
+    if (cell.column != Column::kStatus && !hides && !online) continue;
+    const std::string_view off_sale = cell.column == Column::kSold ? "sold" : "withdrawn";
     std::string_view status = row.layout.word("status", cell.text);
     if (const auto flag = row.layout.word("flag", cell.text); status.empty() && !flag.empty())
-      status = (flag == "yes") != (cell.column == Column::kHidden) ? "on_sale" : "withdrawn";
-    if (cell.column == Column::kHidden && !possible_days(cell.text).empty()) status = "withdrawn";
-    if (status == "withdrawn") row.result.action = RowAction::kWithdraw;
-    if (status == "sold_out") row.result.stock = 0;
+      status = (flag == "yes") != hides ? "on_sale" : off_sale;
+    if (hides && !possible_days(cell.text).empty()) status = off_sale;
+    if (status == "withdrawn" || status == "sold") row.result.action = RowAction::kWithdraw;
+    if (status == "sold_out" || status == "sold") row.result.stock = 0;
     if (status.empty()) {
       unknown = {"status", "must be a word such as active or draft, not \"" + excerpt(cell.text) +
                                "\"; correct it, or map the column to ignore"};
@@ -90,10 +92,9 @@ std::optional<RowProblem> read_book(Row& row) {
                        .condition = book.condition};
     row.result.cover_url.clear();
     row.warnings.clear();
-    return std::nullopt;
   }
   read_stock(row);
-  return read_prices(row);
+  return withdrawn ? std::nullopt : read_prices(row);
 }
 
 }  // namespace
@@ -357,9 +358,12 @@ std::optional<RowProblem> read_prices(Row& row) {
 
 void read_stock(Row& row) {
   const auto means_none = [&](std::string_view text) {
-    return row.layout.word("flag", text) == "no" || row.layout.word("status", text) == "sold_out";
+    const std::string_view status = row.layout.word("status", text);
+    return row.layout.word("flag", text) == "no" || status == "sold_out" || status == "sold";
   };
-  row.result.exported_stock = whole_number(row.cells.first(Column::kExportedStock));
+  // A count that the status implies does not come from an export.
+  if (!row.result.stock)
+    row.result.exported_stock = whole_number(row.cells.first(Column::kExportedStock));
   std::vector<std::string_view> counts = row.cells.all(Column::kStock);
   const std::string_view in_stock = row.cells.first(Column::kInStock);
   // In an unknown table, "In stock" may hold a count.

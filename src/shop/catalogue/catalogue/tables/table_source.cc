@@ -35,7 +35,7 @@ bool is_price_column(Column column) {
 bool is_essential(Column column) {
   return (is_price_column(column) && column != Column::kSalePrice) || column == Column::kId ||
          column == Column::kCurrency || column == Column::kStock || column == Column::kStatus ||
-         column == Column::kHidden;
+         column == Column::kHidden || column == Column::kSold;
 }
 
 // Returns true for a spreadsheet's error code in a column whose text would be published.
@@ -261,8 +261,9 @@ class TableSource final : public BookSource {
     const Column last = columns_.list.back().meaning.column;
     if (count > width || endings_.field_counts.empty()) return false;
     if (row.fields.back().empty())
-      return !endings_.any_empty && (is_price_column(last) || last == Column::kCurrency ||
-                                     last == Column::kStatus || last == Column::kHidden);
+      return !endings_.any_empty &&
+             (is_price_column(last) || last == Column::kCurrency || last == Column::kStatus ||
+              last == Column::kHidden || last == Column::kSold);
     return may_end_in_price(row) && endings_.values >= kHabitRowsMin &&
            decimals_of(row.fields.back()) < endings_.decimals_min;
   }

@@ -185,6 +185,7 @@ int main(int argc, char** argv) {
   process.set_ready(true);
   const auto drain = [&](base::Deadline deadline) {
     backends.stop_subscriptions();
+    backends.runner.stop_stock_waits();
     server.shutdown(deadline);
     // These must stop before the objects that their tasks use are destroyed.
     backends.database.stop();

@@ -40,6 +40,7 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA catalogue, orders T
 GRANT USAGE ON ALL SEQUENCES IN SCHEMA catalogue, orders TO :"orchestrator";
 GRANT SELECT ON executor.published_cluster, inventory.published_stock, inventory.published_counts,
   inventory.published_shortfalls TO :"orchestrator";
+GRANT SELECT (order_id) ON inventory.published_holds TO :"orchestrator";
 GRANT SELECT ON fraud.published_records, suggestions.published_demand TO :"orchestrator";
 GRANT SELECT (order_id, provider, intent_id) ON payment.published_payments TO :"orchestrator";
 GRANT SELECT ON payment.published_discrepancies, payment.published_resolutions TO :"orchestrator";

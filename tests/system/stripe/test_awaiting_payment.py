@@ -149,8 +149,8 @@ def test_operator_abort_of_an_open_challenge_rejects_the_order(shop):
     assert_released(shop, placed, "rejected", "payment_abandoned")
 
 
-def order_in_review(shop):
-    placed = open_challenge(shop)
+def order_in_review(shop, body=None):
+    placed = open_challenge(shop, body)
     sql(shop, f"UPDATE orders.orders SET needs_review = true WHERE order_id = '{placed.json['id']}'")
     assert post(shop, placed, "payment", {"sandbox_challenge": "passed"}) == {"status": "authorised"}
     order = request(shop, "GET", f"/v1/orders/{placed.json['id']}").json

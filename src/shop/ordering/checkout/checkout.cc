@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "base/status.h"
 #include "checkout/idempotency/status_by_key.h"
 #include "checkout/payment/register_method.h"
@@ -38,6 +39,14 @@ auto in_database_span(const telemetry::Span& parent, std::string_view name, cons
   return result;
 }
 
+CopiesByBook available_copies(const KeyAndPrices& lookup) {
+  CopiesByBook copies;
+  for (const auto& [book_id, price] : lookup.prices) {
+    if (price.available) copies[book_id] = *price.available;
+  }
+  return copies;
+}
+
 }  // namespace
 
 Checkout::Checkout(Context& context, CheckoutRequest request, RequestContext request_context)
@@ -57,7 +66,7 @@ Response Checkout::overloaded() {
   return finalize(error_response("overloaded"));
 }
 
-Response Checkout::run(ProviderWait wait_for_provider) {
+std::optional<Response> Checkout::run(ProviderWait wait_for_provider) {
   wait_for_provider_ = std::move(wait_for_provider);
   const telemetry::TraceScope trace(span_.traceparent());
   if (request_context_.idempotency_key.empty())
@@ -78,6 +87,7 @@ Response Checkout::run(ProviderWait wait_for_provider) {
       context_.keys.fingerprint(request_.canonical_body + request_context_.recovery_secret);
   for (int round = 1; round <= kRoundsMax; ++round) {
     if (auto response = run_round(round == 1)) return finalize(*std::move(response));
+    if (must_wait_for_) return std::nullopt;
     order_id_.clear();  // The order may no longer own the key.
     leased_ = false;
   }
@@ -94,8 +104,6 @@ std::optional<Response> Checkout::run_round(bool first) {
   std::optional<orders::KeyRecord>& record = found->key;
   const orders::KeyDecision key_decision =
       orders::decide_key(record ? std::optional(record->found) : std::nullopt);
-  int32_t rejections = key_decision.rejections;
-  absl::StatusOr<std::optional<orders::LeasedOrder>> leased;
   switch (key_decision.action) {
     case KeyAction::kReplay:
       return replay(*record);
@@ -115,37 +123,80 @@ std::optional<Response> Checkout::run_round(bool first) {
                             "Check the order details and send them with a new Idempotency-Key.");
     case KeyAction::kInProgress:
       return in_progress(key_decision.retry_after_ms);
-    case KeyAction::kRetake:
-      if (auto error = executor_error()) return error;
-      if (too_late_to_write()) return error_response("overloaded");
-      leased =
-          services_.orders.retake(record->order_id, record->attempt, config_.lease_ms, deadline_);
-      if (leased.ok() && *leased)
-        count_taken_over(context_, (*leased)->order_id, (*leased)->attempt, "retry");
-      rejections = record->found.rejections;
-      break;
     case KeyAction::kNew:
     case KeyAction::kTryAgain:
-    case KeyAction::kSupersede: {
+    case KeyAction::kSupersede:
       // Never create an order after losing a race. This process may have been stalled for a long
       // time, and the shopper may have left.
       if (!first) return in_progress(orders::in_progress_retry_ms(config_.lease_ms));
-      auto priced = price_order(*std::move(found), key_decision);
-      if (auto* error = std::get_if<Response>(&priced)) return std::move(*error);
-      if (too_late_to_write()) return error_response("overloaded");
-      auto claimed = in_database_span(span_, "claim order", [&] {
-        return services_.orders.claim(std::get<orders::Claim>(priced), deadline_);
-      });
-      if (orders::is_voucher_used_up(claimed.status()))
-        return pricing_error(voucher_used_up_error());
-      // Lost the race for the key.
-      if (absl::IsAlreadyExists(claimed.status())) return std::nullopt;
-      leased = std::move(claimed);
-    }
+      return create_order(*std::move(found), key_decision);
+    case KeyAction::kRetake:
+      break;
   }
+  if (auto error = executor_error()) return error;
+  if (too_late_to_write()) return error_response("overloaded");
+  const auto leased =
+      services_.orders.retake(record->order_id, record->attempt, config_.lease_ms, deadline_);
   if (!leased.ok()) return database_failed(leased.status());
   if (!leased->has_value()) return std::nullopt;
-  return process_order(**leased, rejections);
+  count_taken_over(context_, (*leased)->order_id, (*leased)->attempt, "retry");
+  if (!stock_ticket_)
+    stock_ticket_ = context_.stock_queue.start(stock_request(available_copies(*found)));
+  return process_order(**leased, record->found.rejections);
+}
+
+std::optional<Response> Checkout::create_order(KeyAndPrices lookup,
+                                               const orders::KeyDecision& key_decision) {
+  const CopiesByBook available = available_copies(lookup);
+  auto priced = price_order(std::move(lookup), key_decision);
+  if (auto* error = std::get_if<Response>(&priced)) return std::move(*error);
+  if (too_late_to_write()) return error_response("overloaded");
+  if (!stock_ticket_)
+    stock_ticket_ = context_.stock_queue.try_start(stock_request(available), available);
+  if (!stock_ticket_) {
+    must_wait_for_ = stock_request(available);
+    return std::nullopt;
+  }
+  const auto claimed = in_database_span(span_, "claim order", [&] {
+    return services_.orders.claim(std::get<orders::Claim>(priced), deadline_);
+  });
+  if (orders::is_voucher_used_up(claimed.status())) return pricing_error(voucher_used_up_error());
+  if (absl::IsAlreadyExists(claimed.status())) return std::nullopt;  // Lost the race for the key.
+  if (!claimed.ok()) return database_failed(claimed.status());
+  return process_order(*claimed, key_decision.rejections);
+}
+
+StockQueue::Request Checkout::stock_request(const CopiesByBook& available) const {
+  CopiesByBook copies;
+  for (const Item& item : request_.items) {
+    if (available.contains(item.book_id)) copies[item.book_id] += item.quantity;
+  }
+  return {key_hash_, std::move(copies)};
+}
+
+void Checkout::wait_for_stock(std::function<void()> resume) {
+  BOOKSTORE_CHECK(must_wait_for_.has_value());
+  const StockQueue::Request request = *std::exchange(must_wait_for_, std::nullopt);
+  const base::SteadyMs began_ms = services_.clock.steady_ms();
+  auto on_start = [this, began_ms, resume = std::move(resume)](StockQueue::Ticket ticket) {
+    stock_ticket_ = ticket;
+    // Other clients could otherwise use up this request's time, and so block the sale.
+    const base::DurationMs waited_ms = services_.clock.steady_ms() - began_ms;
+    deadline_ = base::Deadline::at(deadline_.steady_ms() + waited_ms);
+    checks_deadline_ = base::Deadline::at(checks_deadline_.steady_ms() + waited_ms);
+    resume();
+  };
+  context_.stock_queue.enqueue(request, std::move(on_start));
+}
+
+void Checkout::release_stock_ticket() {
+  if (!stock_ticket_) return;
+  if (shown_order_.state == orders::State::kSubmitting ||
+      shown_order_.state == orders::State::kAccepted)
+    context_.stock_queue.submitted(*stock_ticket_, order_id_);
+  else
+    context_.stock_queue.finish(*stock_ticket_);
+  stock_ticket_.reset();
 }
 
 // Validates and completes an order whose lease we hold. The lease outlasts the request's deadline.
@@ -203,6 +254,7 @@ std::optional<Response> Checkout::finish_order(
                        .wakeups = 1};
     shown_order_ = std::move(decision.order);
     customer_ = order.customer;
+    if (decision.outcome.needs_review) release_stock_ticket();
   }
   return std::move(decision.response);
 }
@@ -354,6 +406,7 @@ Response Checkout::finalize(Response response) {
   crypto::secure_zero(request_.card.number);
   crypto::secure_zero(request_.card.cvc);
   if (awaiting_order_) return response;  // respond_after_payment() ends the request.
+  release_stock_ticket();
   span_.set(telemetry::kOrderIdAttribute, order_id_);
   span_.end();
   const Counters& counters = context_.counters;

@@ -40,9 +40,13 @@ class Checkout {
 
   // Runs `call`, which waits for the payment provider, on the calling thread.
   using ProviderWait = std::function<void(const std::function<void()>& call)>;
-  // Runs the checkout up to its outcome, and wipes the card data. Call at most once. The response
-  // is final unless awaiting_order() is set.
-  Response run(ProviderWait wait_for_provider);
+  // Runs the checkout up to its outcome, and wipes the card data. The response is final unless
+  // awaiting_order() is set. Returns nullopt, at most once and before any write, if other checkouts
+  // may leave no copy. The caller then calls wait_for_stock().
+  std::optional<Response> run(ProviderWait wait_for_provider);
+  // Calls `resume`, on any thread, when run() is to be called again. Does not block. The wait does
+  // not count against the deadline.
+  void wait_for_stock(std::function<void()> resume);
   // Returns 503 `overloaded` and wipes the card data. Called instead of run() when the request is
   // shed.
   Response overloaded();
@@ -57,8 +61,11 @@ class Checkout {
  private:
   // Runs one round: a key lookup and the action that follows from it. The functions that return an
   // optional return nullopt if they lost a compare-and-set on the order. run() then starts another
-  // round, as a client retry would, and returns 409 `in_progress` after three.
+  // round, as a client retry would, and returns 409 `in_progress` after three. A round also returns
+  // nullopt if it sets must_wait_for_.
   std::optional<Response> run_round(bool first);
+  std::optional<Response> create_order(KeyAndPrices lookup,
+                                       const orders::KeyDecision& key_decision);
   std::optional<Response> process_order(const orders::LeasedOrder& order, int32_t rejections);
   std::optional<Response> finish_order(const orders::LeasedOrder& order,
                                        const ValidationReport& validation,
@@ -75,6 +82,10 @@ class Checkout {
   // Prices the request. Returns the claim for a new order, or an error response.
   std::variant<orders::Claim, Response> price_order(KeyAndPrices lookup,
                                                     const orders::KeyDecision& key_decision);
+  // Returns the copies that this request wants of the books in `available`.
+  StockQueue::Request stock_request(const CopiesByBook& available) const;
+  // Stops counting this request's copies, or leaves them to its order if that was submitted.
+  void release_stock_ticket();
   // Returns true if so much of the timeout has passed that the writes would probably not finish.
   bool too_late_to_write() const;
   // Returns a 503 if the executor is known to accept no orders (docs/protocol.md A12).
@@ -106,9 +117,9 @@ class Checkout {
   CheckoutRequest request_;
   telemetry::Span span_;            // Includes the time in the admission queue.
   RequestContext request_context_;  // Its traceparent is that of span_.
-  const base::Deadline deadline_;
+  base::Deadline deadline_;
   // Ends validation early enough to leave 35% of the timeout for the outcome.
-  const base::Deadline checks_deadline_;
+  base::Deadline checks_deadline_;
   ProviderWait wait_for_provider_;
 
   std::string key_hash_;
@@ -116,6 +127,8 @@ class Checkout {
   std::string order_id_;  // Included in responses. Empty until an order is known.
   bool leased_ = false;   // True if this request acquired the order's lease.
   bool replayed_ = false;
+  std::optional<StockQueue::Request> must_wait_for_;
+  std::optional<StockQueue::Ticket> stock_ticket_;  // Set while this request's copies count.
   std::optional<orders::AwaitingOrder> awaiting_order_;
   orders::Order shown_order_;  // This and the next are set with awaiting_order_.
   orders::OrderCustomer customer_;

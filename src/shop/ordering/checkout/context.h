@@ -8,6 +8,7 @@
 #include "checkout/idempotency/hmac_keys.h"
 #include "checkout/idempotency/key_and_price_lookup.h"
 #include "checkout/runner.h"
+#include "checkout/stock/queue.h"
 #include "checkout/validation/client_address.h"
 #include "checkout/validation/decline_reports.h"
 #include "executor_client/client.h"
@@ -49,6 +50,7 @@ struct Context {
   MissingAddressWarning missing_addresses{services.clock, config.is_trial};
   shop::VoucherAttempts voucher_attempts{services.clock, services.metrics};
   CleanupTrigger cleanup_trigger;
+  StockQueue stock_queue{services.pool, services.clock, counters};
 };
 
 }  // namespace bookstore::checkout

@@ -44,6 +44,14 @@ struct Counters {
   Counter& taken_over = metrics.counter("bookstore_orders_taken_over_total",
                                         "Orders whose submission was resumed by another attempt.");
 
+  Gauge& waiting_for_stock =
+      metrics.gauge("bookstore_checkouts_waiting_for_stock",
+                    "Checkouts that wait because earlier ones want all available copies.");
+  Counter& stock_waits_available = stock_waits("available");
+  Counter& stock_waits_sold_out = stock_waits("sold_out");
+  Counter& stock_waits_timeout = stock_waits("timeout");
+  Counter& stock_waits_queue_full = stock_waits("queue_full");
+
   Counter& reviews_approved = reviews("approved");
   Counter& reviews_declined = reviews("declined");
   Counter& reviews_overdue = reviews("overdue");
@@ -77,6 +85,11 @@ struct Counters {
   Counter& checkouts(const char* outcome) const {
     return metrics.counter("bookstore_checkouts_total", "Checkouts by outcome.",
                            {{"outcome", outcome}});
+  }
+  Counter& stock_waits(const char* result) const {
+    return metrics.counter("bookstore_checkout_stock_waits_total",
+                           "Checkouts for which earlier ones left no copy, by result of the wait.",
+                           {{"result", result}});
   }
   Counter& reviews(const char* decision) const {
     return metrics.counter("bookstore_reviews_total", "Manual reviews by decision.",

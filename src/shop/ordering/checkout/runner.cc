@@ -71,6 +71,7 @@ class Runner::Impl {
   }
 
   ~Impl() {
+    stop_stock_waits();
     cleanup_worker_.reset();
     lease_recovery_.reset();
     threads().stop();
@@ -114,6 +115,8 @@ class Runner::Impl {
     payments_.start();
   }
 
+  void stop_stock_waits() { context_.stock_queue.stop(); }
+
   PaymentWorker& payments() { return payments_; }
 
   void review(ReviewRequest call, const std::function<void(absl::StatusOr<ReviewResult>)>& done) {
@@ -141,21 +144,30 @@ class Runner::Impl {
   // Runs `pending`, then reuses the thread for the checkouts that are admitted in its place.
   void serve(PendingCheckout pending) {
     for (;;) {
-      const base::SteadyMs began_ms = now_ms();
-      const base::DurationMs cpu_wait_before_ms = thread_cpu_wait_ms();
-      base::DurationMs provider_wait_ms = 0;
-      const auto wait_for_provider = [&](const auto& call) {
-        provider_wait_ms += run_without_slot(call);
-      };
-      finish(pending, pending.checkout->run(wait_for_provider));
-      record_cpu_wait({now_ms() - began_ms,
-                       std::max<base::DurationMs>(0, thread_cpu_wait_ms() - cpu_wait_before_ms)});
-      // A slow payment provider is no sign of overload here.
-      std::vector<PendingCheckout> next = leave(now_ms() - began_ms - provider_wait_ms);
+      std::vector<PendingCheckout> next = leave(run_in_slot(pending));
       if (next.empty()) return;
       pending = take_last(next);
       start(std::move(next));
     }
+  }
+
+  // Returns the latency sample for admission_. A checkout that waits for stock has none: it gives
+  // up its slot and its thread, and later arrives like a new one.
+  std::optional<base::DurationMs> run_in_slot(const PendingCheckout& pending) {
+    const base::SteadyMs began_ms = now_ms();
+    const base::DurationMs cpu_wait_before_ms = thread_cpu_wait_ms();
+    base::DurationMs provider_wait_ms = 0;
+    std::optional<Response> response = pending.checkout->run(
+        [&](const auto& call) { provider_wait_ms += run_without_slot(call); });
+    if (!response) {
+      pending.checkout->wait_for_stock([this, pending] { start(arrive(pending)); });
+      return std::nullopt;
+    }
+    finish(pending, *std::move(response));
+    record_cpu_wait({now_ms() - began_ms,
+                     std::max<base::DurationMs>(0, thread_cpu_wait_ms() - cpu_wait_before_ms)});
+    // A slow payment provider is no sign of overload here.
+    return now_ms() - began_ms - provider_wait_ms;
   }
 
   // Lets another checkout use this one's slot during `call`. Returns the duration of the call.
@@ -278,6 +290,10 @@ absl::StatusOr<bool> Runner::cancel_payment(const ids::OrderId& order_id, base::
 
 void Runner::start_workers() {
   impl_->start_workers();
+}
+
+void Runner::stop_stock_waits() {
+  impl_->stop_stock_waits();
 }
 
 bool Runner::overloaded() const {

@@ -74,12 +74,12 @@ struct RequestContext {
 // one pool thread. Also owns three background workers: LeaseRecovery resumes interrupted orders,
 // PaymentWorker advances those that await their payment, and CleanupWorker frees the per-order
 // state in the checkers (the verification, fraud and suggestions services). Thread-safe, except for
-// start_workers().
+// start_workers() and stop_stock_waits().
 class Runner {
  public:
   struct Config {
     std::string host = "orchestrator-1";  // This process's name in vector clocks.
-    // Timeout of a whole checkout.
+    // Timeout of a whole checkout, excluding its wait for stock (stock/demand.h).
     base::DurationMs request_ms = 8'000;
     // The card budget: unconfirmed cards per client and hour (orders/cards/card_budget.h).
     int64_t unconfirmed_cards_max = 15;
@@ -141,7 +141,7 @@ class Runner {
 
   // Starts or queues a checkout. `done` is called exactly once with no lock held, on a thread
   // of the checkout or its payment step. If the request is shed, `done` receives 503 `overloaded`
-  // before anything is read or written, and may run on this thread, another caller's or a pool
+  // before anything is written, and may run on this thread, another caller's or a pool
   // thread.
   void run(CheckoutRequest request, RequestContext request_context,
            std::function<void(Response)> done);
@@ -170,6 +170,9 @@ class Runner {
 
   // Starts the background workers. Call at most once.
   void start_workers();
+  // Lets the checkouts that wait for stock continue, now and later, so that each ends within
+  // request_ms. Call it before the server drains its requests.
+  void stop_stock_waits();
 
   // Returns true while checkouts are shed for lack of CPU, so that less important work can yield.
   bool overloaded() const;

@@ -206,6 +206,11 @@ test('a refund made at the provider is booked, and a dispute blocks shipping', a
   await sandbox(page, order, 'dashboard_refund', 300);
   await openTask(page, order, 'unmatched_refund', 'Record a refund that was made at the provider');
   await button(page, 'Book as a new refund').click();
+  await page.getByText('An amount').click();
+  await page.getByLabel('For', { exact: true }).selectOption('Okapi Herbal');
+  await button(page, 'Review refund').click();
+  await button(page, 'Book €3.00').click();
+  await refunds(page).getByText('For Okapi Herbal').waitFor();
   await refunds(page).getByText('€3.00').waitFor();
   await sandbox(page, order, 'open_dispute');
   await openTask(page, order, 'dispute', 'Respond to a dispute');
@@ -217,12 +222,68 @@ test('a refund made at the provider is booked, and a dispute blocks shipping', a
   await page.getByRole('link', { name: 'Respond to a dispute' }).first().waitFor();
   await checkLayout(page, 'tasks');
   await sandbox(page, order, 'lose_dispute');
-  await openTask(page, order, 'dispute_lost', 'End an order after a lost dispute');
+  await openTask(page, order, 'dispute_lost', 'Ship or refund the books after a lost dispute');
   page.once('dialog', (dialog) => dialog.accept());
   await button(page, 'End the order').click();
   await outcome(page, 'The order is ended.');
   const { status, refunded } = await fulfilmentOf(page, order);
   assert.deepEqual([status, refunded.minor], ['canceled', 300]);
+});
+
+test('a refund made at the provider is booked for the missing book, which leaves the packing list', async (t) => {
+  const { page, order } = await openNewOrder(t);
+  await sandbox(page, order, 'dashboard_refund', 750);
+  await openTask(page, order, 'unmatched_refund', 'Record a refund that was made at the provider');
+  await button(page, 'Book as a new refund').click();
+  await field(page, 'Okapi Herbal, not shipped').fill('1');
+  await button(page, 'Review refund').click();
+  await page.getByText('is recorded as refunded. No money is sent.').waitFor();
+  await checkLayout(page, 'booking');
+  await button(page, 'Book €7.50').click();
+  await outcome(page, 'A refund of €7.50 is recorded.');
+  const { lines, refunded } = await fulfilmentOf(page, order);
+  assert.deepEqual([lines.map(({ to_ship }) => to_ship), refunded.minor], [[2, 0], 750]);
+});
+
+test('a dispute suspends the advice to pay a failed refund, and its loss lowers what is owed', async (t) => {
+  const { page, order } = await openNewOrder(t);
+  await reviewAmount(page, '5');
+  await button(page, 'Refund €5.00').click();
+  await refunds(page).getByText('Refunded').waitFor();
+  await sandbox(page, order, 'fail_refund');
+  await sandbox(page, order, 'open_dispute', 200);
+  await openTask(page, order, 'dispute', 'Respond to a dispute');
+  await refunds(page).getByText('Pay nothing until the dispute is decided.').waitFor();
+  await sandbox(page, order, 'lose_dispute');
+  await openTask(page, order, 'refund_failed', 'Repeat a failed refund');
+  await refunds(page).getByText('The bank has returned €2.00 of it, which leaves €3.00.').waitFor();
+  await checkLayout(page, 'disputed-refund');
+  page.once('dialog', (dialog) => dialog.accept());
+  await button(page, 'Mark as paid outside').click();
+  await outcome(page, 'The refund of €3.00 is marked');
+  await refunds(page).getByText('Returned by the bank').waitFor();
+});
+
+test('after a partial dispute, the owner states what it was about and can ship the rest', async (t) => {
+  const { page, order } = await openNewOrder(t);
+  await sandbox(page, order, 'open_inquiry', 750);
+  await sandbox(page, order, 'lose_dispute');
+  await openTask(page, order, 'dispute_lost', 'Ship or refund the books after a lost dispute');
+  await button(page, 'Refund').click();
+  await page.getByText('Some books').click();
+  await field(page, 'Okapi Herbal, not shipped').fill('1');
+  await field(page, 'Reason').fill('Missing');
+  await button(page, 'Review refund').click();
+  await page.getByText('Choose whether the dispute was about').waitFor();
+  for (const [choice, amount] of [['No, about something else', '€7.50'], ['Yes, deduct it', '€0.00']]) {
+    await page.getByText(choice).click();
+    await button(page, 'Review refund').click();
+    await button(page, `Refund ${amount}`).waitFor();
+  }
+  await checkLayout(page, 'partial-dispute');
+  await button(page, 'Refund €0.00').click();
+  await refunds(page).getByText('Returned by the bank').waitFor();
+  await button(page, 'Record shipment').waitFor();
 });
 
 test('a lost parcel is voided, its recipient is corrected, and the missing copy is a task', async (t) => {

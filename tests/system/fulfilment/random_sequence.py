@@ -6,15 +6,15 @@ import random
 import time
 import uuid
 
-from fulfilment.fulfilment_client import TIMEOUT_SECONDS, add_book, expect
-from fulfilment.order_model import OrderModel, view_of
+from fulfilment.fulfilment_client import TIMEOUT_SECONDS, add_book, admin, expect
+from fulfilment.order_model import Dispute, OrderModel, advised_payment, view_of
 from security.shop_client import sql, wait_for
 
 PRICES = {"bk_sequence_a": 333, "bk_sequence_b": 949, "bk_sequence_c": 1299}
 STOCK = 1_000_000
 CONCURRENT_SEQUENCES = 12
 STEP_WEIGHTS = {"ship": 5, "refund": 8, "cancel": 1, "race": 1, "repeat": 3, "stale": 1, "webhook": 3, "hold": 2,
-                "fail": 3, "dashboard": 2, "dispute": 1}
+                "fail": 3, "dashboard": 2, "dispute": 3, "reverse": 2}
 
 
 def at_once(*functions):
@@ -26,8 +26,11 @@ class Sequence:
     """The seed determines the choices, but not the interleaving with the refund worker and the other sequences.
 
     A subclass defines checkout(), which returns an Order, and the provider's events: send_webhook(), hold_refunds(),
-    settle_refunds(), fail_refund(), refund_in_dashboard(amount), close_dispute(status) and open_dispute(), which
-    returns False if the payment cannot be disputed."""
+    settle_refunds(), fail_refund(), refund_in_dashboard(amount), close_dispute(status) and open_dispute(dispute).
+    The last may change its argument to what the provider supports, and returns False if the payment cannot be
+    disputed."""
+
+    reverses_disputes = True
 
     def __init__(self, platform, seed, number):
         self.platform, self.name = platform, f"{seed}/{number}"
@@ -46,7 +49,7 @@ class Sequence:
                 if self.model and not self.is_finished:
                     getattr(self, step)()
             if self.model:
-                self.wait_for_agreement()
+                self.end()
         except AssertionError as error:
             raise AssertionError(f"sequence {self.name}, {self.order and self.order.id}: {self.history}") from error
 
@@ -72,7 +75,14 @@ class Sequence:
         while view_of(fulfilment := self.order.fulfilment()) != self.model.view():
             assert time.monotonic() < deadline, (view_of(fulfilment), self.model.view())
             time.sleep(0.1)
+        advised = sum(map(advised_payment, fulfilment["refunds"])) + fulfilment["refundable"]["minor"]
+        assert advised == max(self.model.total - self.model.returned, 0)
         return fulfilment
+
+    def check_tasks(self):
+        self.wait_for_agreement()
+        tasks = expect(200, admin(self.platform, "GET", "/tasks"))["items"]
+        assert {task["task"] for task in tasks if task["id"] == self.order.id} == self.model.tasks()
 
     def post(self, path, apply_to_model, **fields):
         """Sends a request with the current version. Its result must be the model's."""
@@ -82,7 +92,7 @@ class Sequence:
             return response.json.get("code") != "stale_version" and (body, key, response)
         body, key, response = wait_for(attempt, "a current version", TIMEOUT_SECONDS)
         self.history.append((path, response.status, fields))
-        if self.model.is_disputed:
+        if self.is_blocked_by_dispute(path, fields):
             assert expect(409, response)["code"] == "order_disputed"
         elif path == "/shipments" and not self.model.refundable:
             expect(409 if copy.deepcopy(self.model).ship(fields.get("lines")) else 422, response)
@@ -91,6 +101,12 @@ class Sequence:
             self.accepted.append((path, body, key, response))
         else:
             assert expect(422, response)["errors"][0]["pointer"]
+
+    def is_blocked_by_dispute(self, path, fields):
+        if path == "/shipments":
+            return self.model.dispute_blocks_shipments
+        takes_copies = "lines" in fields or "all" in fields
+        return self.model.has_open_dispute or (self.model.lost and not self.model.refundable and not takes_copies)
 
     def random_lines(self):
         return [{"book_id": book, "quantity": self.random.randint(1, self.items[book])}
@@ -108,22 +124,23 @@ class Sequence:
         fields = pick([
             {"all": True, "restock": pick([True, False])}, {"lines": lines}, {"lines": lines[:1]}, {"delivery": True},
             {"lines": lines, "delivery": True}, {"amount": pick([1, left or 1, left + 1])}, {"amount": 100},
-            {"amount": self.random.randint(1, left // 2 + 1)}])
-        if "lost" in self.model.disputes:  # A refund of copies would end the order; see test_shelf.py.
-            fields = pick([{"delivery": True}, {"amount": 1}])
+            {"amount": self.random.randint(1, left // 2 + 1)},
+            {"amount": self.random.randint(1, 1000), "book_id": lines[0]["book_id"]}])
+        if self.model.lost:
+            fields |= pick([{}, {"disputed": True}, {"disputed": False}])
         self.post("/refunds", lambda: self.model.refund(**fields), reason="Test", **fields)
 
     def cancel(self):
         response = self.order.as_buyer("POST", "/cancel")
         self.history.append(("cancel", response.status))
-        is_allowed = self.model.status == "unshipped" and not self.model.is_disputed
+        is_allowed = self.model.status == "unshipped" and not self.model.dispute_blocks_shipments
         expect(200 if is_allowed or self.model.status == "canceled" else 409, response)
         if is_allowed:
             self.model.cancel()
 
     def race(self):
         """Exactly one of a cancellation and a simultaneous first shipment succeeds."""
-        if self.model.status != "unshipped" or self.model.is_disputed or not self.model.refundable:
+        if self.model.status != "unshipped" or self.model.dispute_blocks_shipments or not self.model.refundable:
             return
         body = {"version": self.wait_for_agreement()["version"], "carrier": "DHL"}
         statuses = at_once(lambda: self.order.as_buyer("POST", "/cancel").status,
@@ -159,10 +176,10 @@ class Sequence:
         self.settle_refunds()
         for refund in self.model.refunds:
             if refund.status == "pending":
-                self.model.pay(refund)
+                refund.status, refund.has_succeeded = "succeeded", True
 
     def can_retry(self, refund):
-        return refund.failed_attempts < 4 and not self.model.is_disputed
+        return refund.attempts < 5 and not self.model.has_open_dispute
 
     def fail(self):
         """The provider fails its newest refund. The operator retries it, pays it outside, or leaves it owed."""
@@ -170,50 +187,106 @@ class Sequence:
             return
         self.wait_for_agreement()
         self.fail_refund()
-        (refund, shown), = wait_for(lambda: [
-            (refund, shown) for refund, shown in zip(self.model.refunds, self.order.fulfilment()["refunds"])
-            if shown["status"] == "failed" != refund.status], "the failure", TIMEOUT_SECONDS)
+        refund, = wait_for(lambda: [
+            refund for refund, shown in zip(self.model.refunds, self.order.fulfilment()["refunds"])
+            if shown["status"] in ("failed", "charged_back") and refund.status != "failed"],
+            "the failure", TIMEOUT_SECONDS)
         refund.status = "failed"
-        refund.failed_attempts += 1
+        self.model.failed_amounts.append(refund.amount)
         action = self.random.choice(["retry", "retry", "paid-outside", None])
-        if action == "retry" and self.can_retry(refund):
-            self.model.pay(refund)
-        elif action:
-            action, refund.status = "paid-outside", "paid_outside"
         self.history.append(("fail", action))
-        if action:
-            expect(200, self.order.change(f"/refunds/{shown['id']}/{action}"))
+        if action and not self.model.has_open_dispute:
+            self.pay_failed(refund, action)
+
+    def pay_failed(self, refund, action):
+        shown = self.wait_for_agreement()["refunds"][self.model.refunds.index(refund)]
+        owed = self.model.owed()[refund]
+        if action == "retry" and not self.can_retry(refund):
+            action = "paid-outside"
+        expect(200 if owed else 409, self.order.change(f"/refunds/{shown['id']}/{action}"))
+        if owed:
+            self.model.divide(refund, owed)
+            if action == "retry":
+                self.model.pay(refund)
+            else:
+                refund.status = "paid_outside"
 
     def dashboard(self):
         """The owner refunds at the provider, and then books that refund or assigns it to one that it has blocked."""
         if self.model.is_disputed or not self.model.refundable:
             return
+        line = self.random_lines()[0]
+        fields = self.random.choice([
+            {"amount": self.random.randint(1, self.model.refundable)}, {"lines": [line]},
+            {"amount": self.random.choice([100, PRICES[line["book_id"]]]), "book_id": line["book_id"]}])
+        after = copy.deepcopy(self.model)
+        if not after.refund(**fields) or not after.refunds[-1].amount:
+            return
         self.wait_for_agreement()
-        amount, is_assigned = self.random.randint(1, self.model.refundable), self.random.random() < 0.5
-        self.history.append(("dashboard", "assigned" if is_assigned else "booked", amount))
-        self.refund_in_dashboard(amount)
-        blocked = self.order.refund(amount=amount) if is_assigned else None
+        is_assigned = self.random.random() < 0.3
+        self.history.append(("dashboard", "assigned" if is_assigned else f"booked with {list(fields)[-1]}", fields))
+        self.refund_in_dashboard(after.refunds[-1].amount)
+        blocked = self.order.refund(**fields) if is_assigned else None
         unmatched, = wait_for(lambda: self.order.fulfilment()["unmatched_refunds"], "the refund", TIMEOUT_SECONDS)
         if blocked:
             expect(200, self.order.change(f"/refunds/{blocked}/assign", provider_refund_id=unmatched["id"]))
+            after.refunds[-1].attempts += 1
         else:
-            self.order.refund(amount=amount, provider_refund_id=unmatched["id"])
-        assert self.model.refund(amount=amount)
+            self.order.refund(**fields, provider_refund_id=unmatched["id"])
+        self.model = after
 
     def dispute(self):
-        """Opens a dispute and sends a request that it blocks. The dispute is then won, lost or left open."""
+        """Opens a dispute of a book, a refund, any amount or everything. After a step, it may be decided."""
         self.wait_for_agreement()
-        if self.model.disputes or not self.open_dispute():
+        model, pick = self.model, self.random.choice
+        amounts = [model.total, PRICES[pick(list(self.items))], self.random.randint(1, model.total)]
+        dispute = Dispute(pick(amounts + [refund.amount for refund in model.refunds[-1:] if refund.amount]),
+                          is_fraud=self.random.random() < 0.3)
+        if model.disputes or not self.open_dispute(dispute):
             return
-        self.model.disputes = ["open"]
+        model.disputes.append(dispute)
+        self.history.append(("dispute", "full" if dispute.amount == model.total else "partial", dispute))
         self.wait_for_agreement()
-        self.random.choice([self.ship, self.refund, self.cancel])()
-        status = self.random.choice(["won", "won", "lost", "open"])
-        self.history.append(("dispute", status))
-        if status != "open":
-            self.close_dispute(status)
-            self.model.disputes = [status]
-            self.wait_for_agreement()
+        pick([self.ship, self.refund, self.cancel, self.fail, self.fail, self.fail])()
+        self.check_tasks()
+        if status := pick(["won", "lost", "lost", "lost", None]):
+            self.decide(status)
+
+    def decide(self, status):
+        self.wait_for_agreement()
+        is_unpaid = any(refund.status in ("pending", "failed") for refund in self.model.refunds)
+        self.history.append(("dispute", status + " during a refund" * is_unpaid))
+        self.close_dispute(status)
+        self.model.disputes[-1].status = status
+        self.check_tasks()
+
+    def reverse(self):
+        if self.model.lost and self.reverses_disputes:
+            self.history.append(("reverse", "won"))
+            self.decide("won")
+
+    def end(self):
+        """The owner refunds the unshipped books and pays what is owed. A reversal may add to that."""
+        model = self.model
+        if model.has_open_dispute:
+            self.decide(self.random.choice(["won", "lost"]))
+        lines = [{"book_id": book, "quantity": line.to_ship} for book, line in model.lines.items() if line.to_ship]
+        fields = {"lines": lines} if model.shipments else {"all": True}
+        if (lines or not model.shipments) and not self.is_finished:
+            self.post("/refunds", lambda: model.refund(**fields), reason="End", **fields)
+        self.pay_what_is_owed()
+        if self.random.random() < 0.3:
+            self.reverse()
+            self.pay_what_is_owed()
+        self.wait_for_agreement()
+        assert self.is_finished or model.total - model.returned <= model.price_of_kept_books()
+
+    def pay_what_is_owed(self):
+        for refund in self.model.owed():
+            if self.model.disputes and self.random.random() < 0.5:
+                self.pay_failed(refund, "retry")
+            if refund.status == "failed":
+                self.pay_failed(refund, "paid-outside")
 
 
 def rows_of(platform, query):
@@ -228,11 +301,11 @@ def play_and_compare(platform, sequences, read_provider):
     with concurrent.futures.ThreadPoolExecutor(CONCURRENT_SEQUENCES) as threads:
         list(threads.map(Sequence.play, sequences))
     platform.run("audit", "--wait", TIMEOUT_SECONDS)
+    assert expect(200, admin(platform, "GET", "/tasks"))["items"] == []
 
     sold = [sequence for sequence in sequences if sequence.model]
     refunds, captures = read_provider()
-    assert captures == {sequence.order.id: sequence.model.refundable + sum(r.amount for r in sequence.model.refunds)
-                        for sequence in sold}
+    assert captures == {sequence.order.id: sequence.model.total for sequence in sold}
     assert collections.Counter(refunds) == {(sequence.order.id, *refund): count for sequence in sold
                                             for refund, count in sequence.model.provider_ledger().items()}
     free, mails = dict.fromkeys(PRICES, STOCK), []
@@ -254,4 +327,5 @@ def play_and_compare(platform, sequences, read_provider):
     steps = collections.Counter(step[:2] for sequence in sequences for step in sequence.history)
     print(f"{len(sequences)} sequences, {len(refunds)} refunds at the provider, {len(mails)} refund e-mails",
           *(f"{count:6} {step} {result}" for (step, result), count in sorted(steps.items(), key=str)), sep="\n")
-    assert len(sequences) < 200 or len({step for step, _ in steps}) == len(STEP_WEIGHTS) + 1, "a step never ran"
+    kinds = len(STEP_WEIGHTS) + 1 - (not sequences[0].reverses_disputes)
+    assert len(sequences) < 200 or len({step for step, _ in steps}) == kinds, "a step never ran"

@@ -28,8 +28,10 @@ class SandboxSequence(Sequence):
     def refund_in_dashboard(self, amount):
         self.order.sandbox("dashboard_refund", amount=amount)
 
-    def open_dispute(self):
-        self.order.sandbox("open_dispute")
+    def open_dispute(self, dispute):
+        if not dispute.is_fraud:
+            self.order.sandbox("open_inquiry", amount=dispute.amount)
+        self.order.sandbox("open_dispute", amount=dispute.amount)
         return True
 
     def close_dispute(self, status):

@@ -238,7 +238,7 @@ def test_shop_offers_exactly_the_copies_that_are_present_and_not_promised(pytest
         with concurrent.futures.ThreadPoolExecutor(CONCURRENT_SEQUENCES) as threads:
             list(threads.map(Shelf.play, shelves))
 
-        wait_for(lambda: sql(shop, "SELECT 1 FROM orders.refund WHERE status <> 'succeeded'").strip() == "",
+        wait_for(lambda: not sql(shop, "SELECT 1 FROM orders.refund WHERE status <> 'succeeded' AND attempt_ids <> '{}'"),
                  "the refunds", TIMEOUT_SECONDS)
         shop.run("audit", "--wait", TIMEOUT_SECONDS)
         tasks = expect(200, admin(shop, "GET", "/tasks"))

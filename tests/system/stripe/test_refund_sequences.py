@@ -20,6 +20,8 @@ FAULTS_PER_SEQUENCE_MAX = 3
 class StripeSequence(Sequence):
     """A refund of the double neither stays pending nor fails later, so `statuses` replaces its status in responses."""
 
+    reverses_disputes = False
+
     def __init__(self, shop, seed, number):
         super().__init__(shop.platform, seed, number)
         self.shop, self.stripe = shop, shop.stripe
@@ -87,6 +89,8 @@ class StripeSequence(Sequence):
     def can_retry(self, refund):
         """The double still counts a failed refund against the capture. A retry therefore needs room, and ends the
         sequence."""
+        if self.is_finished:
+            return False
         self.is_finished = super().can_retry(refund) and refund.amount <= self.model.refundable
         return self.is_finished
 
@@ -94,9 +98,11 @@ class StripeSequence(Sequence):
         self.notify("refund.created",
                     self.stripe.post("/v1/refunds", {"payment_intent": self.intent_id, "amount": amount}))
 
-    def open_dispute(self):
+    def open_dispute(self, dispute):
         if self.card == DISPUTED:
-            self.notify("charge.dispute.created", self.listed("disputes")[0])
+            listed = self.listed("disputes")[0]
+            dispute.amount, dispute.is_fraud = listed["amount"], listed["reason"] == "fraudulent"
+            self.notify("charge.dispute.created", listed)
         return self.card == DISPUTED
 
     def close_dispute(self, status):

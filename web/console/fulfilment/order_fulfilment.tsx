@@ -11,15 +11,15 @@ import { useResource } from '../requests';
 import { NeedsScope } from '../session';
 import { EmailForm, RecipientForm, TrackingForm } from './corrections';
 import { RefundForm } from './refund_form';
-import { ActionButtons, Refunds, UnmatchedRefunds, titleOf, type ActionProps } from './refunds';
+import { ActionButtons, Refunds, UnmatchedRefunds, hasOpenDispute, titleOf, type ActionProps } from './refunds';
 import { ShipmentForm } from './shipment_form';
 import { type Fulfilment, type Shipment } from './types';
 
 const DISPUTES = {
   open: 'Shipments and refunds are blocked until it is decided. Submit your evidence in the provider’s dashboard.',
   inquiry: 'The customer’s bank has a question. Respond in the provider’s dashboard, or refund the order to avoid a chargeback.',
-  lost: 'The bank has returned the money to the customer. Nothing more can be shipped or paid.',
-  won: 'You keep the money.',
+  lost: 'The bank has returned this amount to the customer. It counts like a refund, and pays failed refunds first.',
+  won: 'You keep the money, except for any refund that is still owed.',
 };
 
 const Disputes = ({ fulfilment }: { fulfilment: Fulfilment }) => fulfilment.disputes.map(({ id, status, reason, amount }) => (
@@ -84,20 +84,30 @@ const Shipments = (props: ActionProps) => props.fulfilment.shipments.length > 0 
 </>;
 
 const hasCopiesToShip = ({ lines }: Fulfilment) => lines.some(({ to_ship }) => to_ship > 0);
-const isDisputed = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status === 'open' || status === 'lost');
 const canShip = (fulfilment: Fulfilment) => hasCopiesToShip(fulfilment) && fulfilment.refundable.minor > 0 && !hasOpenWithdrawal(fulfilment)
-  && fulfilment.disputes.every(({ status, reason }) => status === 'won' || (status === 'inquiry' && reason !== 'fraudulent'));
+  && fulfilment.disputes.every(({ status, reason }) => status === 'won' || (status !== 'open' && reason !== 'fraudulent'));
 
-// After a lost dispute, a refund of copies moves no money.
-function EndAfterLostDispute(props: ActionProps) {
-  const { order_id, lines, disputes } = props.fulfilment;
+function UnshippedAfterLostDispute(props: ActionProps) {
+  const { order_id, status, lines, charged_back, refundable } = props.fulfilment;
+  if (charged_back.minor === 0 || !hasCopiesToShip(props.fulfilment) || hasOpenDispute(props.fulfilment)) return null;
+  if (refundable.minor > 0) {
+    const advice = canShip(props.fulfilment) ? 'Ship the remaining books, or refund them.' : 'The remaining books cannot be shipped, so refund them.';
+    return <p className="notice wait">You still have {money(refundable)} of this payment. {advice}</p>;
+  }
   const unshipped = lines.filter(({ to_ship }) => to_ship > 0).map(({ book_id, to_ship }) => ({ book_id, quantity: to_ship, restock: true }));
   const end = {
-    name: 'End the order', path: `orders/${order_id}/refunds`, fields: { reason: 'Lost dispute', lines: unshipped },
-    question: 'Put the unshipped books back in stock? No money is sent.', done: 'The order is ended.',
+    name: 'End the order', path: `orders/${order_id}/refunds`, fields: { reason: 'Lost dispute', lines: unshipped, delivery: status === 'unshipped' },
+    question: 'Put the unshipped books back in stock? No money is sent, because the customer has received all of it.', done: 'The order is ended.',
   };
-  return unshipped.length > 0 && disputes.some(({ status }) => status === 'lost') && <ActionButtons {...props} actions={[end]} />;
+  return <ActionButtons {...props} actions={[end]} />;
 }
+
+const RefundsDue = ({ fulfilment }: { fulfilment: Fulfilment }) => !hasOpenDispute(fulfilment)
+  && fulfilment.lines.filter(({ refund_due }) => refund_due.minor > 0).map(({ book_id, title, refund_due }) => (
+    <p key={book_id} className="notice wait">
+      You still have {money(refund_due)} for canceled or returned copies of <bdi>{title}</bdi>. Refund this amount for that book.
+    </p>
+  ));
 
 const FORM_BUTTONS = { shipment: 'Record shipment', refund: 'Refund', recipient: 'Change recipient', email: 'Change e-mail address' };
 type FormName = keyof typeof FORM_BUTTONS;
@@ -109,7 +119,7 @@ function Forms({ fulfilment, report, order }: ActionProps & { order: Order }) {
   const props = { fulfilment, report, onClose: () => { setOpen(undefined); buttons.current?.focus(); } };
   const allowed = {
     shipment: canShip(fulfilment),
-    refund: !isDisputed(fulfilment) && (refundable.minor > 0 || lines.some(({ to_ship, returnable }) => to_ship + returnable > 0)),
+    refund: !hasOpenDispute(fulfilment) && (refundable.minor > 0 || lines.some(({ to_ship, returnable }) => to_ship + returnable > 0)),
     recipient: canShip(fulfilment) && !order.operator.anonymised_at,
     email: !order.operator.anonymised_at,
   };
@@ -146,12 +156,14 @@ export function OrderFulfilment({ order, reloadOrder }: { order: Order; reloadOr
       <LoadError error={error} retry={reload} />
       {fulfilment?.trial && <p><strong>This is a trial order.</strong> No money was paid, so do not ship it. It cannot be changed.</p>}
       {props && !fulfilment.trial && <>
-        <p>Paid {money(fulfilment.paid)}{fulfilment.refunded.minor > 0 && `, refunds ${money(fulfilment.refunded)}`}.{' '}
+        <p>Paid {money(fulfilment.paid)}{fulfilment.refunded.minor > 0 && `, refunds ${money(fulfilment.refunded)}`}
+          {fulfilment.charged_back.minor > 0 && `, returned by the bank ${money(fulfilment.charged_back)}`}.{' '}
           <a href={withBase(`/admin/v1/orders/${orderId}/receipt`)} target="_blank">Receipt</a>
           {hasPackingSlip(fulfilment) && <> · <a href={withBase(`/admin/v1/packing/slips?orders=${orderId}`)} target="_blank">Packing slip</a></>}
         </p>
         <Disputes {...props} />
-        <EndAfterLostDispute {...props} />
+        <UnshippedAfterLostDispute {...props} />
+        <RefundsDue {...props} />
         <Withdrawals {...props} />
         <UnmatchedRefunds {...props} />
         <Lines {...props} />

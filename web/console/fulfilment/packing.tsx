@@ -21,7 +21,7 @@ const BLOCKS = {
   dispute: 'the payment is disputed',
   unmatched_refund: 'a refund at the provider must be recorded first',
   withdrawal: 'the buyer has withdrawn from the purchase',
-  refunded: 'the whole amount is refunded. Open the order to ship it anyway, or refund everything to remove it',
+  refunded: 'the whole amount is refunded. Open the order and refund everything to remove it',
 };
 const countries = new Intl.DisplayNames('en', { type: 'region' });
 

@@ -1,15 +1,17 @@
 // An order's refunds, with the actions on failed, unknown and unmatched ones (docs/protocol.md B3, B4).
-import type { ReactNode } from 'react';
+import { useRef, useState, type ReactNode } from 'react';
 import { money } from '../../shared/money';
 import { StatusIcon } from '../components';
 import { date } from '../format';
 import type { ReportOutcome } from '../outcome';
 import { useHasScope } from '../session';
 import { useSubmission } from '../submission';
-import type { Fulfilment, Refund } from './types';
+import { RefundForm } from './refund_form';
+import type { Fulfilment, Refund, UnmatchedRefund } from './types';
 
 const STATUSES: Record<Refund['status'], string> = {
   requested: 'Being sent', pending: 'Pending at the provider', succeeded: 'Refunded', paid_outside: 'Paid outside the shop', failed: 'Failed', unknown: 'Outcome unknown',
+  charged_back: 'Returned by the bank',
 };
 const ADVICE: Partial<Record<Refund['status'], string>> = {
   failed: 'You still owe this amount. Send it again, or pay it in another way, such as a bank transfer.',
@@ -36,22 +38,38 @@ export function ActionButtons({ fulfilment: { version }, report, actions, childr
 
 export const titleOf = ({ lines }: Fulfilment, bookId: string) => lines.find(({ book_id }) => book_id === bookId)?.title ?? bookId;
 
-function RefundItem({ refund: { id, amount, tax, status, failure, created_at, reason, lines, actions }, ...props }: ActionProps & { refund: Refund }) {
-  const retry = { name: 'Send the refund again', path: `refunds/${id}/retry`, done: `The refund of ${money(amount)} is sent again.` };
+export const hasOpenDispute = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status === 'open');
+
+const owedOf = ({ amount, charged_back }: Refund) => ({ ...amount, minor: amount.minor - charged_back.minor });
+
+function adviceFor(refund: Refund, fulfilment: Fulfilment) {
+  if (hasOpenDispute(fulfilment)) return 'Pay nothing until the dispute is decided. If you lose it, the bank returns the money.';
+  if (refund.status === 'unknown') return ADVICE.unknown;
+  if (refund.failure === 'charge_disputed' && fulfilment.charged_back.minor > 0) {
+    return `The provider refuses refunds of this payment. Pay ${money(owedOf(refund))} in another way, such as a bank transfer.`;
+  }
+  return ADVICE.failed;
+}
+
+function RefundItem({ refund, ...props }: ActionProps & { refund: Refund }) {
+  const { id, amount, tax, charged_back, status, failure, created_at, reason, book_id, lines, actions } = refund;
+  const owed = money(owedOf(refund));
+  const retry = { name: 'Send the refund again', path: `refunds/${id}/retry`, done: `The refund of ${owed} is sent again.` };
   const paidOutside = {
-    name: 'Mark as paid outside', path: `refunds/${id}/paid-outside`, done: `The refund of ${money(amount)} is marked as paid outside the shop.`,
-    question: `Have you paid ${money(amount)} to the customer in another way? This cannot be undone.`,
+    name: 'Mark as paid outside', path: `refunds/${id}/paid-outside`, done: `The refund of ${owed} is marked as paid outside the shop.`,
+    question: `Have you paid ${owed} to the customer in another way? This cannot be undone.`,
   };
   return (
     <li>
       {amount.minor === 0 ? <p>No money was left to refund.</p>
         : <p><b>{money(amount)}</b>, including {money(tax)} tax: <b>{ADVICE[status] && <StatusIcon kind="bad" />}{STATUSES[status]}</b>{failure && <> (<code>{failure}</code>)</>}</p>}
       <p className="soft">{date(created_at)}, <bdi>{reason === CANCELED_BY_CUSTOMER ? 'Canceled by the customer' : reason}</bdi></p>
+      {book_id && <p>For <bdi>{titleOf(props.fulfilment, book_id)}</bdi></p>}
       <ul>{lines.map(({ book_id, quantity, returned, restock }, i) => (
         <li key={i}>{quantity} × <bdi>{titleOf(props.fulfilment, book_id)}</bdi>, {returned ? 'returned' : 'not shipped'}{restock ? ', back in stock' : ''}</li>
       ))}</ul>
       {ADVICE[status] && <>
-        <p>{ADVICE[status]}</p>
+        <p>{charged_back.minor > 0 && <>The bank has returned {money(charged_back)} of it, which leaves <b>{owed}</b>. </>}{adviceFor(refund, props.fulfilment)}</p>
         <ActionButtons {...props} actions={[...actions.includes('retry') ? [retry] : [], ...actions.includes('paid_outside') ? [paidOutside] : []]} />
       </>}
     </li>
@@ -63,20 +81,25 @@ export const Refunds = (props: ActionProps) => props.fulfilment.refunds.length >
   <ul className="records" aria-label="Refunds">{props.fulfilment.refunds.map((refund) => <RefundItem key={refund.id} refund={refund} {...props} />)}</ul>
 </>;
 
-export const UnmatchedRefunds = (props: ActionProps) => props.fulfilment.unmatched_refunds.map(({ id, amount }) => {
-  const { order_id, refunds } = props.fulfilment;
-  const assignments = refunds.filter((refund) => refund.actions.includes('assign') && refund.amount.minor === amount.minor).map((refund) => ({
+function UnmatchedRefundNotice({ unmatched, ...props }: ActionProps & { unmatched: UnmatchedRefund }) {
+  const { id, amount } = unmatched;
+  const [booking, setBooking] = useState(false);
+  const notice = useRef<HTMLDivElement>(null);
+  const fits = (refund: Refund) => refund.actions.includes('assign') && [refund.amount.minor, owedOf(refund).minor].includes(amount.minor);
+  const assignments = props.fulfilment.refunds.filter(fits).map((refund) => ({
     name: `Assign to the refund of ${date(refund.created_at)}`, path: `refunds/${refund.id}/assign`, fields: { provider_refund_id: id }, done: `The refund of ${money(amount)} is assigned.`,
   }));
-  const booking = {
-    name: 'Book as a new refund', path: `orders/${order_id}/refunds`, fields: { provider_refund_id: id, amount: amount.minor, reason: 'Refunded at the payment provider' },
-    question: assignments.length > 0 ? `The open refund of ${money(amount)} stays owed, so the customer may receive both. Continue?` : undefined, done: `The refund of ${money(amount)} is booked.`,
-  };
-  return (
-    <div key={id} className="notice wait">
+  const book = () => setBooking(assignments.length === 0 || confirm(`The open refund of ${money(amount)} stays owed, so the customer may receive both. Continue?`));
+  return <>
+    <div ref={notice} className="notice wait" tabIndex={-1}>
       <p>The provider lists a refund of {money(amount)} that was not made here.</p>
       <p>Record it before you ship; other refunds of this order are held until then. Recording it moves no money. Its id is <code>{id}</code>.</p>
-      <ActionButtons {...props} actions={[...assignments, booking]} />
+      {!booking && <ActionButtons {...props} actions={assignments}><button className="button second" onClick={book}>Book as a new refund</button></ActionButtons>}
     </div>
-  );
-});
+    {booking && <RefundForm {...props} unmatched={unmatched} onClose={() => { setBooking(false); notice.current?.focus(); }} />}
+  </>;
+}
+
+export const UnmatchedRefunds = (props: ActionProps) => props.fulfilment.unmatched_refunds.map((unmatched) => (
+  <UnmatchedRefundNotice key={unmatched.id} unmatched={unmatched} {...props} />
+));

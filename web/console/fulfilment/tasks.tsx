@@ -14,9 +14,10 @@ const ORDER_TASKS: Record<TaskList['items'][number]['task'], string> = {
   withdrawal: 'Refund a withdrawal',
   refund_failed: 'Repeat a failed refund',
   refund_unknown: 'Check a refund with an unknown outcome',
+  refund_due: 'Return the money for canceled or returned books',
   unmatched_refund: 'Record a refund that was made at the provider',
   dispute: 'Respond to a dispute',
-  dispute_lost: 'End an order after a lost dispute',
+  dispute_lost: 'Ship or refund the books after a lost dispute',
 };
 
 const Total = ({ href, total, more, one, many }: { href: string; total: number; more?: boolean; one: string; many: string }) => total > 0 && (

@@ -5,3 +5,4 @@ export type Fulfilment = Schema<'Fulfilment'>;
 export type Line = Schema<'FulfilmentLine'>;
 export type Shipment = Schema<'FulfilmentShipment'>;
 export type Refund = Schema<'FulfilmentRefund'>;
+export type UnmatchedRefund = Fulfilment['unmatched_refunds'][number];

@@ -54,7 +54,8 @@ absl::StatusOr<wire::SyncRefundsReply> sync_refunds(Refunds& refunds,
                          attempt.replaced(), attempt.provider_refund_id()});
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const RefundState state,
-                             refunds.sync(request.order_id(), std::move(requested), deadline));
+                             refunds.sync(request.order_id(), std::move(requested), deadline,
+                                          request.charged_back_minor()));
   return refund_reply_of(state);
 }
 

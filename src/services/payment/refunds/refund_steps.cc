@@ -62,20 +62,47 @@ bool has_dispute(const ProviderRefunds& provider, DisputeStatus status) {
   return std::ranges::count(provider.disputes, status, &ProviderDispute::status) > 0;
 }
 
-// Fails the attempts that have not started and never can.
-void fail_unsendable(const ProviderRefunds& provider, int64_t captured_minor,
-                     RefundAttempts& attempts) {
-  int64_t left_minor = captured_minor;
-  for (const RefundAttempt& attempt : attempts) {
-    if (is_live(attempt) && has_started(attempt))
-      left_minor -= std::min(left_minor, attempt.amount_minor);
+int64_t lost_disputes_minor(const ProviderRefunds& provider) {
+  int64_t sum_minor = 0;
+  for (const ProviderDispute& dispute : provider.disputes) {
+    if (dispute.status == DisputeStatus::kLost) sum_minor += dispute.amount.minor;
   }
+  return sum_minor;
+}
+
+bool is_waiting(const RefundAttempt& attempt, const RefundTask& task) {
+  return !attempt.replaced && attempt.status == AttemptStatus::kRequested &&
+         attempt.assigned_refund_id.empty() &&
+         std::ranges::count(task.requested, attempt.attempt_id, &RefundAttempt::attempt_id) > 0;
+}
+
+// Ends the sending of attempts whose money a lost dispute may have returned (B5).
+void stop_waiting_attempts(const RefundTask& task, RefundAttempts& attempts) {
+  for (RefundAttempt& attempt : attempts) {
+    if (!is_waiting(attempt, task)) continue;
+    if (has_started(attempt)) {
+      attempt.status = AttemptStatus::kUnknown;
+    } else {
+      fail_attempt(attempt, "disputed");
+    }
+  }
+}
+
+// Ends the attempts that can never be sent.
+void stop_unsendable(const RefundTask& task, const ProviderRefunds& provider,
+                     RefundAttempts& attempts) {
+  const int64_t lost_minor = lost_disputes_minor(provider);
+  int64_t left_minor = task.captured_minor - lost_minor;
+  for (const RefundAttempt& attempt : attempts) {
+    if (left_minor >= 0 && is_live(attempt) && has_started(attempt))
+      left_minor -= attempt.amount_minor;
+  }
+  if (lost_minor > task.charged_back_minor || (lost_minor > 0 && left_minor < 0))
+    stop_waiting_attempts(task, attempts);
   for (RefundAttempt& attempt : attempts) {
     if (!is_live(attempt) || has_started(attempt)) continue;
     if (provider.provider_changed) {
       fail_attempt(attempt, "provider_changed");
-    } else if (has_dispute(provider, DisputeStatus::kLost)) {
-      fail_attempt(attempt, "disputed");
     } else if (attempt.amount_minor > left_minor) {
       fail_attempt(attempt, "exceeds_capture");
     } else {
@@ -148,20 +175,16 @@ std::vector<ProviderRefund> unmatched_refunds(const ProviderRefunds& provider,
   return unmatched;
 }
 
-RefundAttempts choose_attempts_to_send(const RefundAttempts& requested,
-                                       const ProviderRefunds& provider, int64_t captured_minor,
+RefundAttempts choose_attempts_to_send(const RefundTask& task, const ProviderRefunds& provider,
                                        base::WallMs now_ms, RefundAttempts& attempts) {
-  fail_unsendable(provider, captured_minor, attempts);
+  stop_unsendable(task, provider, attempts);
   // Repetitions are blocked too: an unmatched refund may be the operator's substitute for one.
   if (provider.provider_changed || has_dispute(provider, DisputeStatus::kOpen) ||
-      has_dispute(provider, DisputeStatus::kLost) || !unmatched_refunds(provider, attempts).empty())
+      !unmatched_refunds(provider, attempts).empty())
     return {};
   RefundAttempts chosen;
   for (RefundAttempt& attempt : attempts) {
-    if (attempt.replaced || attempt.status != AttemptStatus::kRequested ||
-        !attempt.assigned_refund_id.empty() ||
-        std::ranges::count(requested, attempt.attempt_id, &RefundAttempt::attempt_id) == 0)
-      continue;
+    if (!is_waiting(attempt, task)) continue;
     if (!attempt.first_sent_ms) attempt.first_sent_ms = now_ms;
     chosen.push_back(attempt);
   }
@@ -192,13 +215,15 @@ absl::Status send_attempts(RefundProvider& provider, const PaymentReference& pay
       rejections[attempt.attempt_id] = response->code;
     }
   }
-  // An earlier request of a rejected attempt may have taken effect since the first list.
+  // Since the first lists, an earlier request of a rejected attempt may have taken effect, or a
+  // dispute may have been opened.
   if (!rejections.empty()) {
-    if (auto refunds = provider.list_refunds(payment, call); refunds.ok()) {
-      listed.refunds = *std::move(refunds);
-      listed.rejections = std::move(rejections);
+    auto refunds = provider.list_refunds(payment, call);
+    auto disputes = refunds.ok() ? provider.list_disputes(payment, call) : refunds.status();
+    if (disputes.ok()) {
+      listed = {*std::move(refunds), *std::move(disputes), std::move(rejections)};
     } else {
-      error = refunds.status();
+      error = disputes.status();
     }
   }
   for (const ProviderRefund& refund : created) {
@@ -214,15 +239,16 @@ absl::StatusOr<RefundState> run_refund_sync(RefundProvider* provider, const Refu
                                             const AttemptTransaction& transact, IntentCall call) {
   ProviderRefunds listed{.provider_changed = provider == nullptr};
   if (provider != nullptr) {
-    BOOKSTORE_ASSIGN_OR_RETURN(listed.disputes, provider->list_disputes(task.payment, call));
     BOOKSTORE_ASSIGN_OR_RETURN(listed.refunds, provider->list_refunds(task.payment, call));
+    // Listed second, so that a refund that a dispute has failed is never reported without it.
+    BOOKSTORE_ASSIGN_OR_RETURN(listed.disputes, provider->list_disputes(task.payment, call));
   }
   RefundState state;
   RefundAttempts chosen;
   const auto begin = [&](base::WallMs now_ms, RefundAttempts& attempts) {
     BOOKSTORE_RETURN_IF_ERROR(merge_attempts(task.requested, attempts));
     apply_provider_refunds(listed, now_ms, attempts);
-    chosen = choose_attempts_to_send(task.requested, listed, task.captured_minor, now_ms, attempts);
+    chosen = choose_attempts_to_send(task, listed, now_ms, attempts);
     state.attempts = attempts;
     return absl::OkStatus();
   };
@@ -231,6 +257,7 @@ absl::StatusOr<RefundState> run_refund_sync(RefundProvider* provider, const Refu
     state.send_error = send_attempts(*provider, task.payment, chosen, call, listed);
     BOOKSTORE_RETURN_IF_ERROR(transact([&](base::WallMs now_ms, RefundAttempts& attempts) {
       apply_provider_refunds(listed, now_ms, attempts);
+      stop_unsendable(task, listed, attempts);
       state.attempts = attempts;
       return absl::OkStatus();
     }));

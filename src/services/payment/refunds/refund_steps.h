@@ -71,11 +71,17 @@ void apply_provider_refunds(const ProviderRefunds& provider, base::WallMs now_ms
 std::vector<ProviderRefund> unmatched_refunds(const ProviderRefunds& provider,
                                               const RefundAttempts& attempts);
 
+struct RefundTask {
+  PaymentReference payment;
+  int64_t captured_minor = 0;
+  RefundAttempts requested;        // Must satisfy validate_attempts().
+  int64_t charged_back_minor = 0;  // The lost disputes that the orchestrator has counted.
+};
+
 // Returns the attempts to send, whose `first_sent_ms` is then set and must be committed first.
-// Fails those that can never be sent. Only attempts in `requested` are returned, because any other
+// Fails those that can never be sent. Only attempts of `task` are returned, because any other
 // may be newer than the list in `provider`. Call it after apply_provider_refunds().
-RefundAttempts choose_attempts_to_send(const RefundAttempts& requested,
-                                       const ProviderRefunds& provider, int64_t captured_minor,
+RefundAttempts choose_attempts_to_send(const RefundTask& task, const ProviderRefunds& provider,
                                        base::WallMs now_ms, RefundAttempts& attempts);
 
 // The state of an order's refunds and disputes.
@@ -85,12 +91,6 @@ struct RefundState {
   std::vector<ProviderDispute> disputes;
   // The last request that had no outcome. Its attempt is still kRequested.
   absl::Status send_error;
-};
-
-struct RefundTask {
-  PaymentReference payment;
-  int64_t captured_minor = 0;
-  RefundAttempts requested;  // Must satisfy validate_attempts().
 };
 
 // Changes an order's attempts at the time `now_ms`. It may run more than once.

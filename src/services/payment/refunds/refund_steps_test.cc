@@ -211,7 +211,31 @@ TEST(RefundSteps, UnreliableProviderNeverDoublesARefundOrExceedsTheCapture) {
 
 TEST(RefundRules, AttemptThatIsNewerThanTheListIsNotSent) {
   RefundAttempts attempts = {{"a", "r", 50, /*replaced=*/true}, {"b", "r", 50}};
-  EXPECT_TRUE(choose_attempts_to_send({{"a", "r", 50}}, {}, 100, 0, attempts).empty());
+  EXPECT_TRUE(choose_attempts_to_send({{}, 100, {{"a", "r", 50}}}, {}, 0, attempts).empty());
+}
+
+ProviderRefunds with_lost_dispute(int64_t amount_minor) {
+  return {.disputes = {{"dp", DisputeStatus::kLost, "", {"EUR", amount_minor}}}};
+}
+
+TEST(RefundRules, AttemptsAndLostDisputesMustFitTheCapture) {
+  RefundAttempts attempts = {{"a", "r", 90}, {"b", "s", 1}};
+  const RefundTask task{.captured_minor = 100, .requested = attempts, .charged_back_minor = 10};
+  const RefundAttempts chosen = choose_attempts_to_send(task, with_lost_dispute(10), 0, attempts);
+  ASSERT_EQ(chosen.size(), 1u);
+  EXPECT_EQ(chosen[0].attempt_id, "a");
+  EXPECT_EQ(attempts[1].failure, "exceeds_capture");
+}
+
+TEST(RefundRules, AttemptFromBeforeALostDisputeIsNeitherSentNorRepeated) {
+  RefundAttempts attempts = {{"a", "r", 10}, {"b", "s", 10}};
+  attempts[1].first_sent_ms = 0;
+  for (const int64_t counted_minor : {0, 10}) {
+    const RefundTask task{{}, 100, attempts, counted_minor};
+    EXPECT_TRUE(choose_attempts_to_send(task, with_lost_dispute(10), 0, attempts).empty());
+  }
+  EXPECT_EQ(attempts[0].failure, "disputed");
+  EXPECT_EQ(attempts[1].status, AttemptStatus::kUnknown);
 }
 
 TEST(RefundRules, OutdatedListNeitherRevivesAFailedAttemptNorUnmatchesItsRefund) {

@@ -87,7 +87,7 @@ absl::Status commit_attempts(postgres::Transaction& transaction, const std::stri
 }  // namespace
 
 absl::StatusOr<RefundState> Refunds::sync(const std::string& order_id, RefundAttempts requested,
-                                          base::Deadline deadline) {
+                                          base::Deadline deadline, int64_t charged_back_minor) {
   if (!ids::parse_order_id(order_id)) return absl::InvalidArgumentError("malformed order id");
   BOOKSTORE_RETURN_IF_ERROR(validate_attempts(requested));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
@@ -99,7 +99,8 @@ absl::StatusOr<RefundState> Refunds::sync(const std::string& order_id, RefundAtt
   if (paid_with == provider_name_) provider = &provider_;
   const RefundTask task{.payment = {order_id, paid.intent_id},
                         .captured_minor = paid.captured_minor,
-                        .requested = std::move(requested)};
+                        .requested = std::move(requested),
+                        .charged_back_minor = charged_back_minor};
   auto state = run_refund_sync(
       provider, task,
       [&](const ChangeAttempts& change) { return transact(order_id, change, deadline); },

@@ -25,9 +25,9 @@ class Refunds {
 
   // `requested` has all attempts of the order, oldest first. Blocks. Returns INVALID_ARGUMENT for a
   // malformed argument, FAILED_PRECONDITION unless the payment is committed, or the error of the
-  // database or of a list.
+  // database or of a list. `charged_back_minor` is that of RefundTask.
   absl::StatusOr<RefundState> sync(const std::string& order_id, RefundAttempts requested,
-                                   base::Deadline deadline);
+                                   base::Deadline deadline, int64_t charged_back_minor = 0);
 
   shop::PaymentProvider provider_name() const { return provider_name_; }
 

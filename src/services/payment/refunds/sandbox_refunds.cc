@@ -69,8 +69,9 @@ constexpr postgres::Statement kOpenSandboxDispute{
     "SELECT $1, $2, $3, $4, $5, CASE $5 WHEN 'open' THEN 'fraudulent' ELSE 'product_not_received' "
     "END "
     "WHERE NOT EXISTS (SELECT FROM escalated)"};
+// As at Stripe, a lost dispute can still be won.
 constexpr postgres::Statement kCloseSandboxDispute{
-    "UPDATE sandbox.dispute SET status = $2 WHERE order_id = $1 AND status IN ('open', 'inquiry')"};
+    "UPDATE sandbox.dispute SET status = $2 WHERE order_id = $1 AND status NOT IN ('won', $2)"};
 
 ProviderRefund sandbox_refund_in(const postgres::Row& row) {
   using enum ProviderRefundStatus;

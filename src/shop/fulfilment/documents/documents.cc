@@ -51,12 +51,14 @@ absl::StatusOr<Mail> render_mail(const Shop& shop, MailKind kind, const fulfilme
 namespace {
 
 // Omits the operator's reason and the provider's states, which are not for the buyer.
-json::Object receipt_refund_json(const fulfilment::Refund& refund, const std::string& currency) {
+json::Object receipt_refund_json(const fulfilment::Record& record,
+                                 const fulfilment::Refund& refund) {
+  const std::string& currency = record.order.total.currency;
   return {{"id", refund.id},
           {"created_at", base::format_rfc3339(refund.created_at_ms)},
           {"amount", {{"currency", currency}, {"minor", refund.amount.gross_minor}}},
           {"tax", {{"currency", currency}, {"minor", refund.amount.tax_minor}}},
-          {"paid", is_paid(refund)}};
+          {"paid", is_paid(record, refund)}};
 }
 
 }  // namespace
@@ -98,10 +100,11 @@ json::Object receipt_json(const Shop& shop, const fulfilment::Record& record) {
   }
   json::Array refunds;
   for (const fulfilment::Refund& refund : record.refunds) {
-    if (refund.amount.gross_minor > 0)
-      refunds.push_back(receipt_refund_json(refund, order.total.currency));
+    if (refund.amount.gross_minor > 0) refunds.push_back(receipt_refund_json(record, refund));
   }
   receipt["refunds"] = std::move(refunds);
+  if (const int64_t minor = fulfilment::balance_of(record).unassigned_minor; minor > 0)
+    receipt["charged_back"] = {{"currency", order.total.currency}, {"minor", minor}};
   return receipt;
 }
 
@@ -123,7 +126,7 @@ bool has_copies_to_ship(const fulfilment::Record& record, const fulfilment::Bala
 // Returns why the order should not be shipped now, or "". An unmatched refund may be a cancellation
 // that a restored backup lacks.
 std::string_view blocked_by(const fulfilment::Record& record, const fulfilment::Balance& balance) {
-  if (balance.disputed || balance.fraud_claimed) return "dispute";
+  if (fulfilment::dispute_blocks_shipments(balance)) return "dispute";
   if (!record.unmatched_refunds.empty()) return "unmatched_refund";
   if (record.has_open_withdrawal()) return "withdrawal";
   return balance.refunded.gross_minor > 0 && balance.refundable.gross_minor == 0 ? "refunded" : "";

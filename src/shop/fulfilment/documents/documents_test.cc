@@ -234,6 +234,21 @@ TEST_F(Documents, ReceiptHasTheSellerOfItsDayAndTheShopsDate) {
   EXPECT_THAT(mail(MailKind::kWithdrawal, "1").text, HasSubstr("6 March 2026 at 23:00 (Pacific"));
 }
 
+TEST_F(Documents, OwnerIsNotToldToPayAFailedRefundOfADisputedPayment) {
+  EXPECT_THAT(mail(MailKind::kOwner, "refund.failed/3").text, HasSubstr("You still owe"));
+  for (const auto status : {fulfilment::DisputeStatus::kOpen, fulfilment::DisputeStatus::kLost}) {
+    record_.disputes = {{"dp", status, "", 100}};
+    EXPECT_THAT(mail(MailKind::kOwner, "refund.failed/3").text,
+                AllOf(HasSubstr("Pay nothing"), Not(HasSubstr("You still owe"))));
+  }
+}
+
+TEST_F(Documents, ReceiptDeductsALostDispute) {
+  record_.disputes = {{"dp", fulfilment::DisputeStatus::kLost, "", 1000}};
+  EXPECT_THAT(receipt_html(shop_, record_, "en"),
+              AllOf(HasSubstr("Returned by your bank"), HasSubstr("20.05")));
+}
+
 TEST_F(Documents, OwnersMailLinksToTheConsoleAndHasNoDataOfTheBuyer) {
   const Mail notice = mail(MailKind::kOwner, "order.in_review/3");
   EXPECT_EQ(notice.subject, "Example Books: Order to review (JKMNPQRS)");

@@ -36,6 +36,7 @@ constexpr postgres::Statement kTaskCounts{R"(
     (SELECT count(*) FROM (SELECT FROM orders.orders WHERE state = 'needs_attention'
      ORDER BY state, order_id LIMIT $1) o) AS needs_attention)"};
 
+// No payment is advised while a dispute is open (docs/protocol.md B5).
 constexpr postgres::Statement kTasks{R"(
   SELECT order_id, kind, since FROM (
     SELECT order_id, kind, min(since) AS since,
@@ -43,14 +44,19 @@ constexpr postgres::Statement kTasks{R"(
     FROM (
       SELECT order_id, 'withdrawal', declared_at FROM orders.withdrawal WHERE closed_at IS NULL
       UNION ALL SELECT order_id, 'refund_' || status, status_changed_at FROM orders.refund
-        WHERE status IN ('failed', 'unknown')
+        WHERE status IN ('failed', 'unknown') AND NOT orders.is_charged_back(refund)
+      UNION ALL SELECT order_id, 'refund_due', opened_at FROM orders.dispute
+        WHERE orders.has_refund_due(order_id)
       UNION ALL SELECT order_id, 'unmatched_refund', found_at FROM orders.unmatched_refund
       UNION ALL SELECT order_id, 'dispute', opened_at FROM orders.dispute
         WHERE status IN ('open', 'inquiry')
       UNION ALL SELECT order_id, 'dispute_lost', opened_at FROM orders.dispute d
         WHERE status = 'lost' AND (SELECT fulfilment FROM orders.orders WHERE order_id = d.order_id)
           IN ('unshipped', 'partly_shipped')
-    ) task (order_id, kind, since) WHERE NOT orders.is_hidden(order_id) GROUP BY order_id, kind) open
+    ) task (order_id, kind, since) WHERE NOT orders.is_hidden(order_id)
+      AND NOT (starts_with(kind, 'refund_')
+        AND order_id IN (SELECT order_id FROM orders.dispute WHERE status = 'open'))
+    GROUP BY order_id, kind) open
   WHERE number <= $1 ORDER BY since, order_id, kind)"};
 
 constexpr postgres::Statement kShortfalls{R"(

@@ -40,7 +40,8 @@ BOOST_DESCRIBE_STRUCT(Shortfall, (), (book_id, title, on_hand, committed))
 struct Tasks {
   struct Task {
     std::string order_id;
-    // withdrawal, refund_failed, refund_unknown, unmatched_refund, dispute or dispute_lost
+    // withdrawal, refund_failed, refund_unknown, refund_due, unmatched_refund, dispute or
+    // dispute_lost
     std::string kind;
     base::WallMs since_ms = 0;
   };

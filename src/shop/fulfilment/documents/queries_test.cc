@@ -110,7 +110,7 @@ TEST_F(OwnerQueries, TasksListEachOpenMatterOncePerOrder) {
       "'; INSERT INTO orders.withdrawal VALUES ('", first, "', '', '2026-03-04Z', NULL), ('",
       second, "', '', now(), now()); INSERT INTO orders.dispute VALUES ('", first,
       "', 'a', 'won', '', 1, now()), ('", second,
-      "', 'b', 'open', '', 1, '2026-03-06Z'); "
+      "', 'b', 'inquiry', '', 1, '2026-03-06Z'); "
       "INSERT INTO orders.unmatched_refund VALUES ('",
       second, "', 're', 1, '2026-03-07Z')"));
   const auto tasks = read_tasks(pool_, deadline());
@@ -120,6 +120,27 @@ TEST_F(OwnerQueries, TasksListEachOpenMatterOncePerOrder) {
   EXPECT_THAT(found, ElementsAre(first + "withdrawal", first + "refund_failed", second + "dispute",
                                  second + "unmatched_refund", second + "refund_unknown"));
   EXPECT_EQ(tasks->to_pack, 2);
+}
+
+TEST_F(OwnerQueries, FailedRefundIsNoTaskWhileADisputeIsOpenOrHasPaidIt) {
+  const std::string id = completed();
+  ship(id);
+  refund(id, {.amount_minor = 100});
+  sql("UPDATE orders.refund SET status = 'failed';"
+      "INSERT INTO orders.dispute SELECT order_id, 'dp', 'open', '', 100 FROM orders.refund");
+  const auto tasks_if = [&](const std::string& status) {
+    sql("UPDATE orders.dispute SET status = '" + status + "'");
+    Ids kinds;
+    const Tasks tasks = read_tasks(pool_, deadline()).value();
+    for (const Tasks::Task& task : tasks.orders) kinds.push_back(task.kind);
+    return kinds;
+  };
+  EXPECT_THAT(tasks_if("open"), ElementsAre("dispute"));
+  EXPECT_THAT(tasks_if("lost"), IsEmpty());
+  EXPECT_THAT(sales(), HasSubstr(",charged_back,"));
+  EXPECT_THAT(tasks_if("won"), ElementsAre("refund_failed"));
+  sql("UPDATE orders.refund SET status = 'succeeded'; UPDATE orders.refund_part SET returned = 1");
+  EXPECT_THAT(tasks_if("won"), ElementsAre("refund_due"));
 }
 
 TEST_F(OwnerQueries, OrderListFiltersByFulfilmentAndTimeOfPlacing) {

@@ -45,8 +45,9 @@ constexpr postgres::Statement kSalesAndRefunds{R"(
     UNION ALL
     SELECT r.created_at, o.*, refund_id, status, rate, -gross::bigint, -tax::bigint, NULL
     FROM (
-      SELECT * FROM orders.refund WHERE amount_minor > 0
-        AND NOT orders.is_hidden(order_id)
+      SELECT created_at, order_id, refund_id,
+        CASE WHEN orders.is_charged_back(refund) THEN 'charged_back' ELSE status END AS status
+      FROM orders.refund WHERE amount_minor > 0 AND NOT orders.is_hidden(order_id)
         AND created_at >= to_timestamp($1 / 1000.0) AND created_at < to_timestamp($2 / 1000.0)
       ORDER BY created_at LIMIT $3) r,
     LATERAL (

@@ -27,6 +27,13 @@ std::string month_text(int month, const Formats& formats) {
   return names[static_cast<size_t>(month - 1)];
 }
 
+// A dispute may return the money of a failed refund, so the owner is not told to pay it (B5).
+std::string advice_key(const fulfilment::Record& record, const std::string& event_key) {
+  const fulfilment::Balance balance = fulfilment::balance_of(record);
+  const bool disputed = balance.dispute_open || balance.charged_back_minor > 0;
+  return event_key + (disputed && event_key == "owner.refund.failed" ? ".disputed" : ".advice");
+}
+
 }  // namespace
 
 Formats::Formats(const Shop& shop, std::string_view language)
@@ -114,11 +121,6 @@ std::string web_url_or_empty(const std::string& url) {
 }
 
 }  // namespace
-
-bool is_paid(const fulfilment::Refund& refund) {
-  return refund.status == fulfilment::RefundStatus::kSucceeded ||
-         refund.status == fulfilment::RefundStatus::kPaidOutside;
-}
 
 json::Object Variables::of_shop() const {
   const auto link = [&](const std::string& path) {
@@ -272,7 +274,7 @@ json::Object Variables::refund(const Record& record, const fulfilment::Refund& r
           {"canceled", fulfilment::balance_of(record).status == fulfilment::Status::kCanceled},
           {"amount", amount_minor > 0 ? formats_.money({order.total.currency, amount_minor}) : ""},
           {"tax", formats_.money({order.total.currency, refund.amount.tax_minor})},
-          {"paid", is_paid(refund)},
+          {"paid", is_paid(record, refund)},
           {"lines", std::move(lines)}};
 }
 
@@ -312,7 +314,7 @@ absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record&
     case MailKind::kOwner: {
       const std::string key = "owner." + std::string(detail.substr(0, detail.find('/')));
       return json::Object{{"event", formats_.text(key)},
-                          {"advice", formats_.text(key + ".advice")},
+                          {"advice", formats_.text(advice_key(record, key))},
                           {"url", shop_.url + "/console/orders/" + record.order.id.value}};
     }
   }
@@ -347,10 +349,15 @@ json::Object Variables::receipt(const Record& record) const {
       record.written_off_minor > 0
           ? formats_.money({record.order.total.currency, record.written_off_minor})
           : "";
-  variables["refunded"] = !refunds.empty();
+  const fulfilment::Balance balance = fulfilment::balance_of(record);
+  variables["charged_back"] =
+      balance.unassigned_minor > 0
+          ? formats_.money({record.order.total.currency, balance.unassigned_minor})
+          : "";
+  variables["refunded"] = !refunds.empty() || balance.unassigned_minor > 0;
   variables["refunds"] = std::move(refunds);
-  variables["remaining"] = formats_.money(
-      {record.order.total.currency, fulfilment::balance_of(record).refundable.gross_minor});
+  variables["remaining"] =
+      formats_.money({record.order.total.currency, balance.refundable.gross_minor});
   return variables;
 }
 

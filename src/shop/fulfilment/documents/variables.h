@@ -50,9 +50,6 @@ inline constexpr auto kMailKindNames =
     std::to_array<std::string_view>({"confirmation", "not_completed", "cancellation", "shipment",
                                      "refund", "withdrawal", "order_link", "owner"});
 
-// Returns true if the buyer has been sent the money.
-bool is_paid(const fulfilment::Refund& refund);
-
 // Builds the variables of each document in one language. Inside a section, an absent value is empty
 // rather than missing, because Mustache would look a missing name up in the enclosing section.
 // Immutable and thread-safe.

@@ -19,10 +19,23 @@ Rejection refused(std::string detail) {
   return {"action_refused", std::move(detail)};
 }
 
-Rejection disputed() {
+Rejection disputed(const Balance& balance) {
+  if (balance.dispute_open)
+    return {"order_disputed", "No parcel or money can be sent until the dispute is decided."};
   return {"order_disputed",
-          "No parcel or money can be sent. After a lost dispute, refund the unshipped books, which "
-          "sends no money, and mark unpaid refunds as paid outside."};
+          absl::StrCat(balance.refundable.gross_minor > 0 ? "The cardholder has reported fraud."
+                                                          : "All money has been returned.",
+                       " Refund any unshipped books to end the order.")};
+}
+
+Rejection unknown_book(std::string pointer) {
+  return invalid_field(std::move(pointer), "unknown_book", "The order does not contain this book.");
+}
+
+Rejection amount_too_large(const orders::Order& order, int64_t left_minor) {
+  return invalid_field("/amount", "too_large",
+                       "At most " + money::format_money({order.total.currency, left_minor}) +
+                           " can still be refunded.");
 }
 
 Rejection too_many_copies(size_t index, uint32_t left, const char* what) {
@@ -37,8 +50,7 @@ Planned<std::vector<size_t>> positions_of(const orders::Order& order, const Line
   for (const auto& line : lines) {
     const std::string pointer = absl::StrCat("/lines/", positions.size(), "/book_id");
     const auto found = std::ranges::find(order.lines, line.book_id, &orders::Line::book_id);
-    if (found == order.lines.end())
-      return invalid_field(pointer, "unknown_book", "The order does not contain this book.");
+    if (found == order.lines.end()) return unknown_book(pointer);
     const auto position = static_cast<size_t>(found - order.lines.begin());
     if (std::ranges::count(positions, position) > 0)
       return invalid_field(pointer, "duplicate", "Each book may be listed only once.");
@@ -47,16 +59,35 @@ Planned<std::vector<size_t>> positions_of(const orders::Order& order, const Line
   return positions;
 }
 
-void take_copies(LineBalance left, uint32_t unshipped, uint32_t returned, bool restock,
+// Returns `amount_minor` of `part`, with its tax. The amount must fit.
+shop::Part share_of(shop::Part part, int64_t amount_minor) {
+  return shop::refund_amount({&part, 1}, amount_minor).value_or(shop::Part());
+}
+
+shop::Part difference(const shop::Part& part, const shop::Part& other) {
+  return {part.gross_minor - other.gross_minor, part.tax_minor - other.tax_minor};
+}
+
+shop::Part price_of_copies(LineBalance left, uint32_t copies) {
+  const uint32_t copies_left = left.to_ship + left.returnable;
+  if (!left.has_named_amount) return shop::refund_units(left.goods_left, copies, copies_left);
+  // The amount may have been for just these copies, so the others keep their whole price.
+  shop::Part paid{left.goods_paid_minor, 0};
+  const shop::Part others = shop::refund_units(
+      paid, copies_left - copies, copies_left + left.refunded_unshipped + left.returned);
+  return share_of(left.goods_left,
+                  std::max<int64_t>(0, left.goods_left.gross_minor - others.gross_minor));
+}
+
+void take_copies(const LineBalance& left, uint32_t unshipped, uint32_t returned, bool restock,
                  RefundPart& part) {
   part.unshipped = unshipped;
   part.returned = returned;
   part.restocked = restock ? unshipped + returned : 0;
-  part.goods =
-      shop::refund_units(left.goods_left, unshipped + returned, left.to_ship + left.returnable);
+  part.goods = price_of_copies(left, unshipped + returned);
 }
 
-// In the next two functions, `parts` is parallel to the order's lines.
+// In the next three functions, `parts` is parallel to the order's lines.
 MaybeRejection take_lines(const orders::Order& order, const Balance& balance,
                           const std::vector<RefundLine>& lines, std::vector<RefundPart>& parts) {
   const auto positions = positions_of(order, lines);
@@ -79,66 +110,32 @@ MaybeRejection take_lines(const orders::Order& order, const Balance& balance,
   return std::nullopt;
 }
 
+// Adds to what `parts` take already, from all that is left in proportion.
 MaybeRejection take_amount(const orders::Order& order, const Balance& balance, int64_t amount_minor,
                            std::vector<RefundPart>& parts) {
-  std::vector<shop::Part> before;
-  before.reserve(balance.lines.size());
-  for (const LineBalance& line : balance.lines) before.push_back(line.goods_left);
-  for (const LineBalance& line : balance.lines) before.push_back(line.delivery_left);
-  std::vector<shop::Part> after = before;
-  if (!shop::refund_amount(after, amount_minor)) {
-    const money::Money left{order.total.currency, balance.refundable.gross_minor};
-    return invalid_field("/amount", "too_large",
-                         "At most " + money::format_money(left) + " can still be refunded.");
-  }
-  const auto taken = [&](size_t i) {
-    return shop::Part{before[i].gross_minor - after[i].gross_minor,
-                      before[i].tax_minor - after[i].tax_minor};
-  };
+  std::vector<shop::Part> left(2 * parts.size());
   for (size_t i = 0; i < parts.size(); ++i) {
-    parts[i].goods = taken(i);
-    parts[i].delivery = taken(parts.size() + i);
+    left[i] = difference(balance.lines[i].goods_left, parts[i].goods);
+    left[parts.size() + i] = difference(balance.lines[i].delivery_left, parts[i].delivery);
+  }
+  if (!shop::refund_amount(left, amount_minor))
+    return amount_too_large(order, balance.refundable.gross_minor);
+  for (size_t i = 0; i < parts.size(); ++i) {
+    parts[i].goods = difference(balance.lines[i].goods_left, left[i]);
+    parts[i].delivery = difference(balance.lines[i].delivery_left, left[parts.size() + i]);
   }
   return std::nullopt;
 }
 
-// Returns the parts from which the request takes copies or money.
-Planned<std::vector<RefundPart>> take_parts(const orders::Order& order, const Balance& balance,
-                                            const RefundRequest& request) {
-  std::vector<RefundPart> parts;
-  for (size_t i = 0; i < order.lines.size(); ++i) {
-    const LineBalance& left = balance.lines[i];
-    RefundPart& part = parts.emplace_back(RefundPart{order.lines[i].book_id});
-    if (request.all) {
-      take_copies(left, left.to_ship, left.returnable, request.restock, part);
-      part.goods = left.goods_left;  // Money outlasts the copies if a lost dispute is reversed.
-    }
-    if (request.all || request.delivery) part.delivery = left.delivery_left;
-  }
-  const MaybeRejection rejection = request.amount_minor != 0
-                                       ? take_amount(order, balance, request.amount_minor, parts)
-                                       : take_lines(order, balance, request.lines, parts);
-  if (rejection) return *rejection;
-  std::erase_if(parts, [](const RefundPart& part) {
-    return part.unshipped + part.returned + part.goods.gross_minor + part.delivery.gross_minor == 0;
-  });
-  if (!parts.empty()) return parts;
-  return invalid_field(request.all ? "/all" : "/delivery", "nothing_left",
-                       "Nothing of this is left to refund.");
-}
-
-MaybeRejection check_assignment(const Record& record, const std::string& provider_refund_id,
-                                int64_t amount_minor) {
-  const auto found = std::ranges::find(record.unmatched_refunds, provider_refund_id,
-                                       &UnmatchedRefund::provider_refund_id);
-  if (found == record.unmatched_refunds.end())
-    return invalid_field("/provider_refund_id", "unknown",
-                         "The order has no such unmatched refund.");
-  if (found->amount_minor == amount_minor) return std::nullopt;
-  return invalid_field("/provider_refund_id", "amount_differs",
-                       "The provider's refund has another amount: " +
-                           money::format_money({record.order.total.currency, found->amount_minor}) +
-                           ".");
+MaybeRejection take_amount_of_book(const orders::Order& order, const Balance& balance,
+                                   const RefundRequest& request, std::vector<RefundPart>& parts) {
+  const auto part = std::ranges::find(parts, request.book_id, &RefundPart::book_id);
+  if (part == parts.end()) return unknown_book("/book_id");
+  const shop::Part& left = balance.lines[static_cast<size_t>(part - parts.begin())].goods_left;
+  if (request.amount_minor > left.gross_minor)
+    return amount_too_large(order, std::min(left.gross_minor, balance.refundable.gross_minor));
+  part->goods = share_of(left, request.amount_minor);
+  return std::nullopt;
 }
 
 shop::Part sum_of_parts(const std::vector<RefundPart>& parts) {
@@ -148,6 +145,100 @@ shop::Part sum_of_parts(const std::vector<RefundPart>& parts) {
     sum.tax_minor += part.goods.tax_minor + part.delivery.tax_minor;
   }
   return sum;
+}
+
+bool takes_nothing(const RefundPart& part) {
+  return part.unshipped + part.returned + part.goods.gross_minor + part.delivery.gross_minor == 0;
+}
+
+// Returns a refund without an attempt, with the parts from which the request takes copies or money.
+// It has at least `amount_min_minor`.
+Planned<Refund> take_parts(const Record& record, const RefundRequest& request,
+                           int64_t amount_min_minor) {
+  const orders::Order& order = record.order;
+  const Balance balance = balance_of(record);
+  std::vector<RefundPart> parts;
+  for (size_t i = 0; i < order.lines.size(); ++i) {
+    const LineBalance& left = balance.lines[i];
+    RefundPart& part = parts.emplace_back(RefundPart{order.lines[i].book_id});
+    if (request.all) {
+      take_copies(left, left.to_ship, left.returnable, request.restock, part);
+      part.goods = left.goods_left;  // Includes LineBalance::due_minor.
+    }
+    if (request.all || request.delivery) part.delivery = left.delivery_left;
+  }
+  MaybeRejection rejection = request.book_id.empty()
+                                 ? take_lines(order, balance, request.lines, parts)
+                                 : take_amount_of_book(order, balance, request, parts);
+  const int64_t missing_minor = amount_min_minor - sum_of_parts(parts).gross_minor;
+  if (!rejection && missing_minor > 0)
+    rejection = take_amount(order, balance, missing_minor, parts);
+  if (rejection) return *rejection;
+  std::erase_if(parts, takes_nothing);
+  if (parts.empty()) {
+    return invalid_field(request.all ? "/all" : "/delivery", "nothing_left",
+                         "Nothing of this is left to refund.");
+  }
+  // An order is anonymised only once, so it must not receive new free text.
+  return Refund{.reason = record.anonymised ? "" : request.reason,
+                .amount = sum_of_parts(parts),
+                .status = RefundStatus::kSucceeded,
+                .parts = parts,
+                .names_book = !request.book_id.empty(),
+                .net_of_disputes = balance.charged_back_minor > 0};
+}
+
+// Returns the amount of an unmatched refund.
+Planned<int64_t> find_unmatched(const Record& record, const std::string& provider_refund_id) {
+  const auto found = std::ranges::find(record.unmatched_refunds, provider_refund_id,
+                                       &UnmatchedRefund::provider_refund_id);
+  if (found != record.unmatched_refunds.end()) return found->amount_minor;
+  return invalid_field("/provider_refund_id", "unknown", "The order has no such unmatched refund.");
+}
+
+Rejection amount_differs(const Record& record, int64_t unmatched_minor) {
+  return invalid_field("/provider_refund_id", "amount_differs",
+                       "The provider's refund has another amount: " +
+                           money::format_money({record.order.total.currency, unmatched_minor}) +
+                           ". Book it with that amount, which can name a book.");
+}
+
+// Takes an amount from the refund's parts in proportion, and returns it as parts without copies.
+std::vector<RefundPart> reduce(Refund& refund, int64_t amount_minor) {
+  std::vector<shop::Part> money;
+  for (const RefundPart& part : refund.parts)
+    money.insert(money.end(), {part.goods, part.delivery});
+  shop::refund_amount(money, amount_minor);
+  std::vector<RefundPart> taken;
+  for (size_t i = 0; i < refund.parts.size(); ++i) {
+    RefundPart& part = refund.parts[i];
+    taken.push_back({.book_id = part.book_id,
+                     .goods = difference(part.goods, money[2 * i]),
+                     .delivery = difference(part.delivery, money[2 * i + 1])});
+    part.goods = money[2 * i];
+    part.delivery = money[2 * i + 1];
+  }
+  refund.amount = sum_of_parts(refund.parts);
+  std::erase_if(taken, takes_nothing);
+  return taken;
+}
+
+// Makes `amount_minor` of the refund a failed refund that lost disputes settle (RefundPlan).
+RefundPlan separate_settled(Refund refund, int64_t amount_minor) {
+  RefundPlan plan{std::move(refund)};
+  if (amount_minor == 0) return plan;
+  if (amount_minor < plan.refund.amount.gross_minor) {
+    const std::vector<RefundPart> parts = reduce(plan.refund, amount_minor);
+    plan.settled = Refund{.reason = plan.refund.reason,
+                          .amount = sum_of_parts(parts),
+                          .parts = parts,
+                          .names_book = plan.refund.names_book};
+  }
+  Refund& settled = plan.settled ? *plan.settled : plan.refund;
+  settled.status = RefundStatus::kFailed;
+  settled.failure = "disputed";
+  settled.net_of_disputes = false;
+  return plan;
 }
 
 void start_attempt(Refund& refund, const std::string& assigned_refund_id = "") {
@@ -163,31 +254,81 @@ bool is_blocked_or_unpaid(const Refund& refund) {
   return refund.status == RefundStatus::kFailed || refund.status == RefundStatus::kUnknown;
 }
 
-// Takes up to `excess_minor` from the unpaid refunds of `record`, and returns those that changed.
-std::vector<Refund> reduce_unpaid_refunds(Record& record, int64_t excess_minor) {
-  std::vector<Refund> reduced;
-  for (Refund& refund : record.refunds) {
-    // The provider may still pay an `unknown` refund, so it must not get a new attempt here (B3).
-    if (excess_minor <= 0 || !is_blocked_or_unpaid(refund) ||
-        refund.status == RefundStatus::kUnknown)
-      continue;
-    std::vector<shop::Part> money;
-    for (const RefundPart& part : refund.parts)
-      money.insert(money.end(), {part.goods, part.delivery});
-    const int64_t taken_minor = std::min(excess_minor, refund.amount.gross_minor);
-    shop::refund_amount(money, taken_minor);
-    excess_minor -= taken_minor;
-    for (size_t i = 0; i < refund.parts.size(); ++i) {
-      refund.parts[i].goods = money[2 * i];
-      refund.parts[i].delivery = money[2 * i + 1];
+// Returns by how much each refund must be reduced so that `amount_minor` can be booked: first by
+// what is owed, and only then by what lost disputes have paid.
+std::vector<int64_t> reductions_for(const Record& record, const Balance& balance,
+                                    int64_t amount_minor) {
+  std::vector<int64_t> reductions(record.refunds.size());
+  for (const bool owed : {true, false}) {
+    const int64_t free_minor = owed ? balance.refundable.gross_minor : balance.unrefunded_minor;
+    for (size_t i = 0; i < reductions.size() && amount_minor > free_minor; ++i) {
+      const Refund& refund = record.refunds[i];
+      // The provider may still pay an `unknown` refund, so it must not get a new attempt here (B3).
+      if (!is_blocked_or_unpaid(refund) || refund.status == RefundStatus::kUnknown) continue;
+      const int64_t paid_minor = balance.settled_minor[i];
+      const int64_t taken_minor = std::min(
+          amount_minor - free_minor, owed ? refund.amount.gross_minor - paid_minor : paid_minor);
+      reductions[i] += taken_minor;
+      amount_minor -= taken_minor;
     }
-    refund.amount = sum_of_parts(refund.parts);
-    refund.status = RefundStatus::kPaidOutside;
-    refund.failure.clear();
-    if (refund.amount.gross_minor > 0) start_attempt(refund);
+  }
+  return reductions;
+}
+
+// Applies reductions_for() to `record`, and returns the refunds that changed.
+std::vector<Refund> reduce_unpaid_refunds(Record& record, int64_t amount_minor) {
+  const Balance balance = balance_of(record);
+  const std::vector<int64_t> reductions = reductions_for(record, balance, amount_minor);
+  std::vector<Refund> reduced;
+  for (size_t i = 0; i < reductions.size(); ++i) {
+    if (reductions[i] == 0) continue;
+    Refund& refund = record.refunds[i];
+    reduce(refund, reductions[i]);
+    if (refund.amount.gross_minor == 0) {
+      refund.status = RefundStatus::kPaidOutside;
+      refund.failure.clear();
+    } else if (balance.settled_minor[i] == 0) {
+      start_attempt(refund);
+    }
     reduced.push_back(refund);
   }
   return reduced;
+}
+
+// The money has left already, so no dispute blocks a booking.
+Planned<RefundPlan> plan_booking(Record record, const RefundRequest& request) {
+  const auto unmatched = find_unmatched(record, request.provider_refund_id);
+  if (const auto* rejection = std::get_if<Rejection>(&unmatched)) return *rejection;
+  const int64_t amount_minor = std::get<int64_t>(unmatched);
+  if (request.amount_minor != 0 && request.amount_minor != amount_minor)
+    return amount_differs(record, amount_minor);
+  std::vector<Refund> reduced = reduce_unpaid_refunds(record, amount_minor);
+  const auto taken = take_parts(record, request, amount_minor);
+  if (const auto* rejection = std::get_if<Rejection>(&taken)) return *rejection;
+  const Refund& refund = std::get<Refund>(taken);
+  const int64_t missing_minor = refund.amount.gross_minor - amount_minor;
+  if (missing_minor > balance_of(record).unassigned_minor)
+    return amount_differs(record, amount_minor);
+  RefundPlan plan = separate_settled(refund, missing_minor);
+  start_attempt(plan.refund, request.provider_refund_id);
+  plan.reduced = std::move(reduced);
+  return plan;
+}
+
+// The provider's refund must have paid the whole refund, or all that lost disputes have not paid.
+Planned<RefundPlan> plan_assignment(const Record& record, const Refund& refund,
+                                    const std::string& provider_refund_id) {
+  if (!is_blocked_or_unpaid(refund))
+    return refused("This refund already has a refund at the provider, or was paid outside.");
+  const auto unmatched = find_unmatched(record, provider_refund_id);
+  if (const auto* rejection = std::get_if<Rejection>(&unmatched)) return *rejection;
+  const int64_t missing_minor = refund.amount.gross_minor - std::get<int64_t>(unmatched);
+  if (missing_minor != 0 && missing_minor != settled_minor(record, refund))
+    return amount_differs(record, std::get<int64_t>(unmatched));
+  RefundPlan plan = separate_settled(refund, missing_minor);
+  start_attempt(plan.refund, provider_refund_id);
+  plan.refund.net_of_disputes |= missing_minor > 0;
+  return plan;
 }
 
 // Includes the refunds that were made in the provider's dashboard and are not booked yet.
@@ -224,7 +365,7 @@ std::optional<Rejection> check_version(const Record& record, int64_t version) {
 
 Planned<Shipment> plan_shipment(const Record& record, const ShipmentRequest& request) {
   const Balance balance = balance_of(record);
-  if (balance.disputed || balance.fraud_claimed) return disputed();
+  if (dispute_blocks_shipments(balance)) return disputed(balance);
   if (record.anonymised) return refused("The order's address has been erased.");
   const auto positions = positions_of(record.order, request.lines);
   if (const auto* rejection = std::get_if<Rejection>(&positions)) return *rejection;
@@ -301,60 +442,63 @@ bool repeats_withdrawal(const Record& record, std::string_view note) {
 }
 
 Planned<RefundPlan> plan_refund(const Record& record, const RefundRequest& request) {
-  Balance balance = balance_of(record);
-  RefundPlan plan;
-  if (!request.provider_refund_id.empty()) {
-    if (auto rejection = check_assignment(record, request.provider_refund_id, request.amount_minor))
-      return *rejection;
-    Record after = record;
-    plan.reduced =
-        reduce_unpaid_refunds(after, request.amount_minor - balance.refundable.gross_minor);
-    balance = balance_of(after);
-  } else if (balance.dispute_lost && (request.all || !request.lines.empty())) {
-    // The bank has returned the money, so the refund takes only copies (B5).
-    for (LineBalance& line : balance.lines) line.goods_left = line.delivery_left = {};
-  } else if (balance.disputed) {
-    return disputed();
-  } else if (record.refunds.size() >= kRefundsMax && !request.all) {
+  if (!request.provider_refund_id.empty()) return plan_booking(record, request);
+  const Balance balance = balance_of(record);
+  const int64_t refundable_minor = balance.refundable.gross_minor;
+  const bool takes_copies = request.all || !request.lines.empty();
+  if (balance.dispute_open ||
+      (balance.charged_back_minor > 0 && refundable_minor == 0 && !takes_copies))
+    return disputed(balance);
+  if (record.refunds.size() >= kRefundsMax && !request.all)
     return refused("The order has too many refunds. Refund all that is left.");
-  }
-  auto parts = take_parts(record.order, balance, request);
-  if (const auto* rejection = std::get_if<Rejection>(&parts)) return *rejection;
-  Refund& refund = plan.refund;
-  // An order is anonymised only once, so it must not receive new free text.
-  if (!record.anonymised) refund.reason = request.reason;
-  refund.parts = std::get<0>(std::move(parts));
-  refund.amount = sum_of_parts(refund.parts);
-  refund.status = RefundStatus::kSucceeded;
-  if (refund.amount.gross_minor > 0) start_attempt(refund, request.provider_refund_id);
+  const auto taken = take_parts(record, request, request.amount_minor);
+  if (const auto* rejection = std::get_if<Rejection>(&taken)) return *rejection;
+
+  const int64_t price_minor = std::get<Refund>(taken).amount.gross_minor;
+  const bool was_disputed =
+      request.disputed.value_or(takes_copies && price_minor == balance.unassigned_minor);
+  if (!was_disputed && request.amount_minor > refundable_minor)
+    return amount_too_large(record.order, refundable_minor);
+  const int64_t paid_minor = was_disputed ? std::min(price_minor, balance.unassigned_minor)
+                                          : std::max<int64_t>(0, price_minor - refundable_minor);
+  RefundPlan plan = separate_settled(std::get<Refund>(taken), paid_minor);
+  if (price_minor > paid_minor) start_attempt(plan.refund);
   return plan;
 }
 
-Planned<Refund> plan_refund_action(const Record& record, Refund refund, const RefundAction& action,
-                                   base::WallMs now_ms) {
-  switch (action.kind) {
-    case RefundAction::Kind::kAssign:
-      if (!is_blocked_or_unpaid(refund))
-        return refused("This refund already has a refund at the provider, or was paid outside.");
-      if (auto rejection =
-              check_assignment(record, action.provider_refund_id, refund.amount.gross_minor))
-        return *rejection;
-      start_attempt(refund, action.provider_refund_id);
-      break;
-    case RefundAction::Kind::kRetry:
-      if (balance_of(record).disputed) return disputed();
-      if (refund.attempts.size() >= kAttemptsPerRefundMax)
-        return refused("This refund has had too many attempts. Pay it outside the provider.");
-      if (auto rejection = check_unpaid(refund, action, now_ms)) return *rejection;
-      start_attempt(refund);
-      break;
-    case RefundAction::Kind::kPaidOutside:
-      if (auto rejection = check_unpaid(refund, action, now_ms)) return *rejection;
-      refund.status = RefundStatus::kPaidOutside;
-      refund.failure.clear();
-      break;
+Planned<RefundPlan> plan_refund_action(const Record& record, const Refund& refund,
+                                       const RefundAction& action, base::WallMs now_ms) {
+  if (action.kind == RefundAction::Kind::kAssign)
+    return plan_assignment(record, refund, action.provider_refund_id);
+  const Balance balance = balance_of(record);
+  const bool retries = action.kind == RefundAction::Kind::kRetry;
+  if (retries && balance.dispute_open) return disputed(balance);
+  if (is_charged_back(record, refund))
+    return refused("A lost dispute has returned this money. Nothing of this refund is owed.");
+  if (retries && refund.attempts.size() >= kAttemptsPerRefundMax)
+    return refused("This refund has had too many attempts. Pay it outside the provider.");
+  if (auto rejection = check_unpaid(refund, action, now_ms)) return *rejection;
+  RefundPlan plan = separate_settled(refund, settled_minor(record, refund));
+  plan.refund.net_of_disputes = !retries || balance.charged_back_minor > 0;
+  if (retries) {
+    start_attempt(plan.refund);
+  } else {
+    plan.refund.status = RefundStatus::kPaidOutside;
+    plan.refund.failure.clear();
   }
-  return refund;
+  return plan;
+}
+
+std::vector<RefundPlan> plan_dispute_reversal(const Record& before, const Record& after) {
+  std::vector<RefundPlan> plans;
+  for (Refund refund : before.refunds) {
+    if (refund.status != RefundStatus::kPaidOutside) continue;
+    const int64_t paid_minor = settled_minor(before, refund);
+    if (settled_minor(after, refund) >= paid_minor) continue;
+    refund.net_of_disputes = true;
+    plans.push_back(separate_settled(std::move(refund), paid_minor));
+  }
+  return plans;
 }
 
 }  // namespace bookstore::fulfilment

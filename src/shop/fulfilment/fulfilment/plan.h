@@ -63,8 +63,13 @@ struct RefundRequest {
   std::vector<RefundLine> lines = {};
   bool delivery = false;
   int64_t amount_minor = 0;
-  // With `amount_minor`: books this unmatched refund instead of sending a new one (B4).
+  std::string book_id = {};  // With `amount_minor`: takes it from this book alone.
+  // Books this unmatched refund instead of sending a new one (B4). If it exceeds the price of the
+  // lines and the delivery, the excess is an amount without a book.
   std::string provider_refund_id = {};
+  // Whether a lost dispute was about what is refunded, and has therefore paid for it (B5). If
+  // unset, that is assumed for lines whose price equals Balance::unassigned_minor.
+  std::optional<bool> disputed = {};
 };
 
 // An operator's decision about a refund that has not been paid (B3, B4).
@@ -98,16 +103,25 @@ bool can_withdraw(const Record& record);
 bool repeats_withdrawal(const Record& record, std::string_view note);
 
 struct RefundPlan {
-  Refund refund;  // Has one attempt, or none and the status kSucceeded if its amount is 0.
+  // A new refund has one attempt. It has none if its amount is 0 (kSucceeded), or if lost disputes
+  // have paid all of it (kFailed).
+  Refund refund;
+  // If lost disputes have paid only a part, that part is this new, failed refund. An attempt thus
+  // always has its refund's amount, and a reversed dispute leaves a refund that can be retried.
+  std::optional<Refund> settled = {};
   // An unmatched refund that exceeds what is refundable has paid a part of what the shop owes.
   // These are the unpaid refunds from which its booking takes the excess, as they are afterwards.
-  std::vector<Refund> reduced;
+  std::vector<Refund> reduced = {};
 };
 Planned<RefundPlan> plan_refund(const Record& record, const RefundRequest& request);
 
 // Returns `refund`, an element of record.refunds, as it is after the action. A new attempt has an
 // empty id.
-Planned<Refund> plan_refund_action(const Record& record, Refund refund, const RefundAction& action,
-                                   base::WallMs now_ms);
+Planned<RefundPlan> plan_refund_action(const Record& record, const Refund& refund,
+                                       const RefundAction& action, base::WallMs now_ms);
+
+// Returns the refunds that were marked as paid outside for a lost dispute in `before`, and are owed
+// again in `after`, which differs only in its disputes.
+std::vector<RefundPlan> plan_dispute_reversal(const Record& before, const Record& after);
 
 }  // namespace bookstore::fulfilment

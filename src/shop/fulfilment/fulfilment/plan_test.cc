@@ -35,11 +35,38 @@ RefundRequest copies(const std::string& book_id, uint32_t quantity = 1,
   return {.lines = {{book_id, quantity, returned}}};
 }
 
-// Adds the refund to `record` and returns its amount.
+// Stores the planned refunds in `record`, and returns the amount of the attempt.
+Part store(Record& record, const Planned<RefundPlan>& planned) {
+  const RefundPlan& plan = std::get<RefundPlan>(planned);
+  std::vector<Refund> refunds = plan.reduced;
+  refunds.push_back(plan.refund);
+  if (plan.settled) refunds.push_back(*plan.settled);
+  for (Refund& refund : refunds) {
+    if (refund.id.empty()) {
+      refund.id = std::to_string(record.refunds.size());
+      record.refunds.emplace_back();
+    }
+    record.refunds[std::stoul(refund.id)] = refund;
+  }
+  return plan.refund.attempts.empty() ? Part() : plan.refund.amount;
+}
+
 Part take(Record& record, const RefundRequest& request) {
-  Refund refund = std::get<RefundPlan>(plan_refund(record, request)).refund;
-  if (!refund.attempts.empty()) refund.attempts[0].id = std::to_string(record.refunds.size());
-  return record.refunds.emplace_back(refund).amount;
+  return store(record, plan_refund(record, request));
+}
+
+Dispute lost(int64_t amount_minor) {
+  return {"dp", DisputeStatus::kLost, "product_not_received", amount_minor};
+}
+
+// Returns what the owner is told to pay.
+int64_t owed_minor(const Record& record) {
+  int64_t sum_minor = 0;
+  for (const Refund& refund : record.refunds) {
+    if (refund.status == RefundStatus::kFailed)
+      sum_minor += refund.amount.gross_minor - settled_minor(record, refund);
+  }
+  return sum_minor;
 }
 
 // Returns the rejection's field or, if it has none, its problem.
@@ -124,7 +151,7 @@ TEST(Plan, StatusAndReasonOfADisputeDecideWhatItBlocks) {
         {kInquiry, "product_not_received", true, true, false},
         {kLost, "fraudulent", false, false, true},
         {kWon, "fraudulent", true, true, false}}) {
-    record.disputes = {{"dp", status, reason}};
+    record.disputes = {{"dp", status, reason, 1000}};
     EXPECT_EQ(verdict(plan_shipment(record, {})), ships ? "ok" : "order_disputed");
     EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 1})), pays ? "ok" : "order_disputed");
     EXPECT_EQ(verdict(plan_refund(record, {.all = true})) == "ok", status != kOpen);
@@ -132,16 +159,96 @@ TEST(Plan, StatusAndReasonOfADisputeDecideWhatItBlocks) {
   }
 }
 
-TEST(Plan, LostDisputeEndsWithoutMoneyAndItsReversalIsRefundable) {
+TEST(LostDispute, OfTheWholePaymentEndsWithoutMoneyAndItsReversalRestoresTheDebt) {
   Record record = priced({{1000, 1}});
-  record.disputes = {{"dp", DisputeStatus::kLost}};
-  take(record, {.all = true});
+  record.disputes = {lost(1020)};  // The exchange rate has changed.
+  EXPECT_EQ(verdict(plan_shipment(record, {})), "order_disputed");
+  EXPECT_EQ(take(record, {.all = true}), Part());
   EXPECT_EQ(balance_of(record).status, Status::kCanceled);
-  EXPECT_EQ(balance_of(record).refunded, shop::Part());
-  EXPECT_TRUE(record.refunds[0].attempts.empty());
+  EXPECT_EQ(owed_minor(record), 0);
+  for (const Kind kind : {Kind::kRetry, Kind::kPaidOutside})
+    EXPECT_EQ(verdict(plan_refund_action(record, record.refunds[0], {kind}, 0)), "action_refused");
   record.disputes[0].status = DisputeStatus::kWon;
+  EXPECT_EQ(owed_minor(record), 1000);
+}
+
+TEST(LostDispute, OfAPartLeavesTheRestToShipOrRefund) {
+  Record record = priced({{1000, 1}, {9000, 1}});
+  record.shipments.push_back({.lines = {{"0", 1}}});
+  record.disputes = {lost(1000)};
+  EXPECT_EQ(verdict(plan_shipment(record, {})), "ok");
+  record.disputes[0].reason = "fraudulent";
+  EXPECT_EQ(verdict(plan_shipment(record, {})), "order_disputed");
+  EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 9001})), "/amount");
+  EXPECT_EQ(take(record, copies("1")).gross_minor, 9000);
+  record.refunds[0].status = RefundStatus::kFailed;
+  EXPECT_EQ(owed_minor(record), 9000);
+  EXPECT_EQ(take(record, copies("0")), Part());
+}
+
+TEST(LostDispute, PaysForTheBooksThatItWasAbout) {
+  for (const auto& [lost_minor, disputed, sent_minor] : {std::tuple{2000, std::optional<bool>(), 0},
+                                                         {2000, false, 2000},
+                                                         {500, true, 1500},
+                                                         {500, std::nullopt, 2000},
+                                                         {3500, false, 500}}) {
+    Record record = priced({{2000, 2}});
+    record.disputes = {lost(lost_minor)};
+    EXPECT_EQ(take(record, {.lines = {{"0", 1}}, .disputed = disputed}).gross_minor, sent_minor);
+    EXPECT_EQ(balance_of(record).refundable.gross_minor, 4000 - lost_minor - sent_minor);
+    record.disputes[0].status = DisputeStatus::kWon;
+    EXPECT_EQ(owed_minor(record), 2000 - sent_minor);
+  }
+}
+
+TEST(LostDispute, SettlesAFailedRefundSoThatOnlyTheRestIsPaid) {
+  for (const Kind kind : {Kind::kRetry, Kind::kPaidOutside, Kind::kAssign}) {
+    Record record = priced({{10000, 1, 7000}});
+    const Part amount = take(record, {.amount_minor = 4000});
+    record.refunds[0].status = RefundStatus::kFailed;
+    record.disputes = {lost(1000)};
+    record.unmatched_refunds = {{"re_1", 3000}};
+    EXPECT_EQ(
+        store(record, plan_refund_action(record, record.refunds[0], {kind, "re_1"}, 0)).gross_minor,
+        3000);
+    EXPECT_EQ(balance_of(record).refunded, amount);
+    EXPECT_EQ(balance_of(record).refundable.gross_minor, 6000);
+    EXPECT_EQ(owed_minor(record), 0);
+  }
+}
+
+TEST(LostDispute, BookingOfAnEarlierRefundSendsNothingMore) {
+  Record record = priced({{1000, 1}});
+  record.disputes = {lost(1000)};
   take(record, {.all = true});
-  EXPECT_EQ(balance_of(record).refundable, shop::Part());
+  record.unmatched_refunds = {{"re_1", 300}};
+  take(record, {.amount_minor = 300, .provider_refund_id = "re_1"});
+  EXPECT_TRUE(record.refunds[0].attempts.empty());
+  EXPECT_EQ(balance_of(record).refunded.gross_minor, 1000);
+}
+
+TEST(PlanRefund, AmountThatNamesABookLowersOnlyItsNextRefund) {
+  Record record = priced({{1000, 2}, {9000, 1}});
+  EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 2001, .book_id = "0"})), "/amount");
+  EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 1, .book_id = "9"})), "/book_id");
+  take(record, {.amount_minor = 500, .book_id = "0"});
+  EXPECT_EQ(take(record, copies("1")).gross_minor, 9000);
+  EXPECT_EQ(take(record, copies("0")).gross_minor, 500);
+  EXPECT_EQ(take(record, copies("0")).gross_minor, 1000);
+}
+
+TEST(PlanRefund, BookingWithLinesHasTheProvidersAmountAndMustCoverThem) {
+  for (const int64_t amount_minor : {2000, 2100}) {
+    Record record = priced({{2000, 1}, {2000, 1}});
+    record.unmatched_refunds = {{"re_1", amount_minor}};
+    EXPECT_EQ(verdict(plan_refund(record, {.all = true, .provider_refund_id = "re_1"})),
+              "/provider_refund_id");
+    EXPECT_EQ(take(record, {.lines = {{"0", 1}}, .provider_refund_id = "re_1"}).gross_minor,
+              amount_minor);
+    EXPECT_EQ(record.refunds[0].attempts.at(0).assigned_refund_id, "re_1");
+    EXPECT_EQ(balance_of(record).lines[0].to_ship, 0);
+    EXPECT_EQ(balance_of(record).lines[1].goods_left.gross_minor, 4000 - amount_minor);
+  }
 }
 
 TEST(Plan, FullyRefundedOrderIsNotShippedEvenBeforeTheRefundIsBooked) {
@@ -180,7 +287,8 @@ TEST(PlanRefundAction, AssignedRefundMustBeUnmatchedAndOfEqualAmount) {
   };
   EXPECT_EQ(verdict(assign("re_small")), "/provider_refund_id");
   EXPECT_EQ(verdict(assign("re_other")), "/provider_refund_id");
-  EXPECT_EQ(std::get<Refund>(assign("re_equal")).attempts.at(1).assigned_refund_id, "re_equal");
+  EXPECT_EQ(std::get<RefundPlan>(assign("re_equal")).refund.attempts.at(1).assigned_refund_id,
+            "re_equal");
 }
 
 TEST(CompareWithProvider, RefundFollowsOnlyItsNewestAttemptAndOnlyForward) {
@@ -216,7 +324,7 @@ TEST(NextSync, OnlyOrdersWithSomethingToWaitForArePolled) {
 void apply_random_request(Record& record, base::Random& random) {
   const std::string book_id = std::to_string(random.below(record.order.lines.size()));
   const auto quantity = static_cast<uint32_t>(1 + random.below(3));
-  const uint64_t kind = random.below(6);
+  const uint64_t kind = random.below(7);
   if (kind == 0) {
     const auto planned = plan_shipment(record, {{{book_id, quantity}}});
     if (const auto* shipment = std::get_if<Shipment>(&planned))
@@ -225,11 +333,10 @@ void apply_random_request(Record& record, base::Random& random) {
   }
   const auto amount_minor =
       static_cast<int64_t>(1 + random.below(static_cast<uint64_t>(record.order.total.minor)));
-  const RefundRequest requests[] = {copies(book_id, quantity),
-                                    copies(book_id, quantity, true),
-                                    copies(book_id, quantity, false),
-                                    {.delivery = true},
-                                    {.amount_minor = amount_minor}};
+  const RefundRequest requests[] = {
+      copies(book_id, quantity),        copies(book_id, quantity, true),
+      copies(book_id, quantity, false), {.delivery = true},
+      {.amount_minor = amount_minor},   {.amount_minor = 1 + amount_minor / 8, .book_id = book_id}};
   if (verdict(plan_refund(record, requests[kind - 1])) == "ok") take(record, requests[kind - 1]);
 }
 
@@ -251,6 +358,7 @@ TEST(Plan, RandomSequencesNeverExceedTheOrderAndSumToItExactly) {
         const LineBalance& line = balance.lines[i];
         ASSERT_LE(line.shipped + line.refunded_unshipped, lines[i].quantity) << run;
         ASSERT_LE(line.returned, line.shipped) << run;
+        ASSERT_EQ(line.due_minor, 0) << run;
       }
     }
     if (verdict(plan_refund(record, {.all = true})) == "ok") take(record, {.all = true});

@@ -27,7 +27,8 @@ std::vector<shop::Part> paid_parts(const Record& record) {
 
 LineBalance line_balance(const Record& record, const orders::Line& line, shop::Part goods,
                          shop::Part delivery) {
-  LineBalance balance{.goods_left = goods, .delivery_left = delivery};
+  LineBalance balance{
+      .goods_left = goods, .delivery_left = delivery, .goods_paid_minor = goods.gross_minor};
   for (const Shipment& shipment : record.shipments) {
     if (shipment.voided) continue;
     for (const ShipmentLine& shipped : shipment.lines) {
@@ -39,13 +40,61 @@ LineBalance line_balance(const Record& record, const orders::Line& line, shop::P
       if (part.book_id != line.book_id) continue;
       balance.refunded_unshipped += part.unshipped;
       balance.returned += part.returned;
+      balance.has_named_amount |= refund.names_book;
       add_part(balance.goods_left, part.goods, -1);
       add_part(balance.delivery_left, part.delivery, -1);
     }
   }
   balance.to_ship = line.quantity - balance.shipped - balance.refunded_unshipped;
   balance.returnable = balance.shipped - balance.returned;
+  if (const int64_t copies = int64_t{balance.to_ship} + balance.returnable;
+      copies < line.quantity) {
+    const int64_t copy_max_minor = (goods.gross_minor + line.quantity - 1) / line.quantity;
+    balance.due_minor =
+        std::max<int64_t>(0, balance.goods_left.gross_minor - copies * copy_max_minor);
+  }
   return balance;
+}
+
+bool is_failed_or_unknown(RefundStatus status) {
+  return status == RefundStatus::kFailed || status == RefundStatus::kUnknown;
+}
+
+// Divides the lost disputes among the refunds and the rest of the order (B5). The result is not
+// stored, so the reversal of a dispute undoes it.
+void settle_refunds(const Record& record, Balance& balance) {
+  balance.settled_minor.resize(record.refunds.size());
+  balance.unassigned_minor = balance.charged_back_minor;
+  const auto settle = [&](bool (*has_status)(RefundStatus), bool net_of_disputes) {
+    const int64_t reserved_minor = net_of_disputes ? balance.unrefunded_minor : 0;
+    for (size_t i = 0; i < record.refunds.size(); ++i) {
+      const Refund& refund = record.refunds[i];
+      if (!has_status(refund.status) || refund.net_of_disputes != net_of_disputes) continue;
+      balance.settled_minor[i] = std::max<int64_t>(
+          0, std::min(balance.unassigned_minor - reserved_minor, refund.amount.gross_minor));
+      balance.unassigned_minor -= balance.settled_minor[i];
+    }
+  };
+  // Earlier versions had the owner mark a refund as paid outside if a lost dispute had paid it.
+  settle([](RefundStatus status) { return status == RefundStatus::kPaidOutside; },
+         /*net_of_disputes=*/false);
+  settle(is_failed_or_unknown, /*net_of_disputes=*/false);
+  // These are settled only as far as the buyer would otherwise receive more than the payment.
+  settle(is_failed_or_unknown, /*net_of_disputes=*/true);
+}
+
+void deduct_lost_disputes(const Record& record, Balance& balance) {
+  balance.unrefunded_minor = balance.refundable.gross_minor;
+  settle_refunds(record, balance);
+  if (balance.unassigned_minor > 0) {
+    shop::refund_amount({&balance.refundable, 1},
+                        std::min(balance.unassigned_minor, balance.unrefunded_minor));
+  }
+  int64_t left_minor = balance.refundable.gross_minor;
+  for (LineBalance& line : balance.lines) {
+    line.due_minor = std::min(line.due_minor, left_minor);
+    left_minor -= line.due_minor;
+  }
 }
 
 }  // namespace
@@ -77,7 +126,7 @@ Balance balance_of(const Record& record) {
     to_ship += left.to_ship;
     add_part(balance.refundable, left.goods_left);
     add_part(balance.refundable, left.delivery_left);
-    add_part(balance.delivery_refundable, left.delivery_left);
+    add_part(balance.delivery_left, left.delivery_left);
   }
   for (const Refund& refund : record.refunds) add_part(balance.refunded, refund.amount);
   if (std::ranges::none_of(balance.lines, &LineBalance::shipped)) {
@@ -87,16 +136,38 @@ Balance balance_of(const Record& record) {
   }
   for (const Dispute& dispute : record.disputes) {
     if (dispute.status == DisputeStatus::kWon) continue;
-    balance.disputed |= dispute.status != DisputeStatus::kInquiry;
-    balance.dispute_lost |= dispute.status == DisputeStatus::kLost;
+    balance.dispute_open |= dispute.status == DisputeStatus::kOpen;
     balance.fraud_claimed |= dispute.reason == "fraudulent";
+    if (dispute.status == DisputeStatus::kLost) balance.charged_back_minor += dispute.amount_minor;
   }
+  deduct_lost_disputes(record, balance);
   return balance;
 }
 
 bool has_copies_left(const Balance& balance) {
   return std::ranges::any_of(
       balance.lines, [](const LineBalance& line) { return line.to_ship + line.returnable > 0; });
+}
+
+bool dispute_blocks_shipments(const Balance& balance) {
+  return balance.dispute_open || balance.fraud_claimed ||
+         (balance.charged_back_minor > 0 && balance.refundable.gross_minor == 0);
+}
+
+int64_t settled_minor(const Record& record, const Refund& refund) {
+  if (record.disputes.empty()) return 0;
+  const auto found = std::ranges::find(record.refunds, refund.id, &Refund::id);
+  return balance_of(record).settled_minor.at(static_cast<size_t>(found - record.refunds.begin()));
+}
+
+bool is_charged_back(const Record& record, const Refund& refund) {
+  return is_failed_or_unknown(refund.status) &&
+         settled_minor(record, refund) == refund.amount.gross_minor;
+}
+
+bool is_paid(const Record& record, const Refund& refund) {
+  return refund.status == RefundStatus::kSucceeded || refund.status == RefundStatus::kPaidOutside ||
+         is_charged_back(record, refund);
 }
 
 namespace {
@@ -123,8 +194,9 @@ ProviderChanges compare_with_provider(const Record& record, const ProviderState&
   for (const Dispute& dispute : state.disputes) {
     const auto known = std::ranges::find(record.disputes, dispute.id, &Dispute::id);
     if (known == record.disputes.end() ||
-        (dispute.status != known->status &&
-         (!is_decided(known->status) || dispute.status == DisputeStatus::kWon)))
+        (dispute.status == known->status
+             ? dispute.amount_minor != known->amount_minor
+             : !is_decided(known->status) || dispute.status == DisputeStatus::kWon))
       changes.disputes.push_back(dispute);
   }
   return changes;
@@ -136,9 +208,11 @@ std::optional<base::DurationMs> next_sync_delay_ms(const Record& record, int64_t
     return kSyncPollBackoff.delay_ms(tries);
   }
   const auto has_refund = [&](RefundStatus status) {
-    return std::ranges::count(record.refunds, status, &Refund::status) > 0;
+    return std::ranges::any_of(record.refunds, [&](const Refund& refund) {
+      return refund.status == status && !is_charged_back(record, refund);
+    });
   };
-  const bool blocked = !record.unmatched_refunds.empty() || balance_of(record).disputed;
+  const bool blocked = !record.unmatched_refunds.empty() || balance_of(record).dispute_open;
   if (has_refund(RefundStatus::kRequested) && !blocked) return sync_retry_delay_ms(tries);
   if (has_refund(RefundStatus::kRequested) || has_refund(RefundStatus::kUnknown) ||
       has_refund(RefundStatus::kPending) || !record.unmatched_refunds.empty() ||

@@ -72,9 +72,12 @@ struct Refund {
   shop::Part amount;  // The sum of the parts.
   RefundStatus status = RefundStatus::kRequested;
   base::WallMs status_changed_at_ms = 0;
-  std::string failure;  // The provider's reason code. Empty unless kFailed.
+  std::string failure;  // A reason code. Empty unless kFailed.
   std::vector<RefundPart> parts;
-  std::vector<RefundAttempt> attempts;  // Empty if the amount is 0.
+  std::vector<RefundAttempt> attempts;  // Empty if the amount is 0 or a lost dispute has paid it.
+  bool names_book = false;              // An amount for the book of its only part.
+  // The amount is owed, or was paid, in addition to the lost disputes (B5).
+  bool net_of_disputes = false;
 };
 
 // A refund that the provider lists and that belongs to no attempt (B4).
@@ -130,8 +133,8 @@ struct Record {
   bool hidden = false;                      // A trial order of a shop that is live.
 };
 
-// What is left to ship, return and refund of an order (docs/protocol.md B1, B6). All functions are
-// pure.
+// What is left to ship, return and refund of an order (docs/protocol.md B1, B5, B6). All functions
+// are pure.
 
 enum class Status : uint8_t {
   kUnshipped,
@@ -154,16 +157,24 @@ struct LineBalance {
   uint32_t returnable = 0;  // shipped - returned
   shop::Part goods_left;    // Not yet refunded.
   shop::Part delivery_left;
+  int64_t goods_paid_minor = 0;
+  bool has_named_amount = false;  // See Refund::names_book.
+  // The money that the shop still has for copies that were refunded without it.
+  int64_t due_minor = 0;
 };
 
 struct Balance {
   std::vector<LineBalance> lines;  // Parallel to record.order.lines.
   Status status = Status::kUnshipped;
-  shop::Part refunded;    // All refunds, whatever their status.
-  shop::Part refundable;  // The total less `refunded` and the amount written off.
-  shop::Part delivery_refundable;
-  bool disputed = false;  // A dispute is open or lost, so the provider refunds nothing (B5).
-  bool dispute_lost = false;
+  shop::Part refunded;             // All refunds, whatever their status.
+  int64_t unrefunded_minor = 0;    // The total less `refunded` and the amount written off.
+  int64_t charged_back_minor = 0;  // The sum of the lost disputes.
+  // How much of each refund the lost disputes have paid. Parallel to record.refunds.
+  std::vector<int64_t> settled_minor;
+  int64_t unassigned_minor = 0;  // The part of the lost disputes that has paid no refund.
+  shop::Part refundable;         // unrefunded_minor - unassigned_minor, and at least 0.
+  shop::Part delivery_left;
+  bool dispute_open = false;   // The provider refunds nothing until it is decided.
   bool fraud_claimed = false;  // In a dispute or inquiry that is not won.
 };
 
@@ -173,6 +184,18 @@ Balance balance_of(const Record& record);
 
 // Returns true if a copy is left to ship or to return.
 bool has_copies_left(const Balance& balance);
+
+// Returns true if a dispute is open, claims fraud, or has returned all that was left (B5).
+bool dispute_blocks_shipments(const Balance& balance);
+
+// In the next three functions, `refund` has the id of an element of record.refunds.
+
+// Returns how much of the refund the lost disputes have paid.
+int64_t settled_minor(const Record& record, const Refund& refund);
+// Returns true if the refund is failed or unknown, but lost disputes have paid all of it.
+bool is_charged_back(const Record& record, const Refund& refund);
+// Returns true if the buyer has received all of the refund, by any means.
+bool is_paid(const Record& record, const Refund& refund);
 
 // Compares a record with the payment service's view of its refunds and disputes (docs/protocol.md
 // B2 to B5). All functions are pure.
@@ -195,7 +218,7 @@ struct ProviderChanges {
 
   std::vector<Refund> refunds;                            // With their new status.
   std::optional<std::vector<UnmatchedRefund>> unmatched;  // The whole list, if it differs.
-  std::vector<Dispute> disputes;                          // New, or with a new status.
+  std::vector<Dispute> disputes;                          // New, or with a new status or amount.
 };
 
 // Returns what `state` changes. A refund follows its newest attempt and only moves forward. A

@@ -19,6 +19,10 @@ json::Array array_of(const Items& items, const ToJson& to_json) {
   return array;
 }
 
+json::Object refundable_json(const Record& record, const Balance& balance, const shop::Part& left) {
+  return money_json(record, std::min(left.gross_minor, balance.refundable.gross_minor));
+}
+
 json::Array lines_json(const Record& record, const Balance& balance) {
   json::Array lines;
   for (size_t i = 0; i < balance.lines.size(); ++i) {
@@ -32,7 +36,8 @@ json::Array lines_json(const Record& record, const Balance& balance) {
                                  {"returned", left.returned},
                                  {"to_ship", left.to_ship},
                                  {"returnable", left.returnable},
-                                 {"refundable", money_json(record, left.goods_left.gross_minor)}});
+                                 {"refundable", refundable_json(record, balance, left.goods_left)},
+                                 {"refund_due", money_json(record, left.due_minor)}});
   }
   return lines;
 }
@@ -46,7 +51,7 @@ json::Object shipment_json(const Shipment& shipment) {
 json::Array actions_json(const Record& record, const Refund& refund, base::WallMs now_ms) {
   using Kind = RefundAction::Kind;
   const auto allows = [&](Kind kind, const std::string& provider_refund_id = "") {
-    return std::holds_alternative<Refund>(plan_refund_action(
+    return std::holds_alternative<RefundPlan>(plan_refund_action(
         record, refund, {kind, provider_refund_id, /*provider_listed=*/true}, now_ms));
   };
   json::Array actions;
@@ -76,10 +81,16 @@ json::Object refund_json(const Record& record, const Refund& refund, base::WallM
                       {"reason", refund.reason},
                       {"amount", money_json(record, refund.amount.gross_minor)},
                       {"tax", money_json(record, refund.amount.tax_minor)},
+                      {"charged_back", money_json(record, settled_minor(record, refund))},
                       {"status", to_text(refund.status)},
                       {"lines", std::move(lines)},
                       {"actions", actions_json(record, refund, now_ms)}};
-  if (!refund.failure.empty()) object["failure"] = refund.failure;
+  if (refund.names_book) object["book_id"] = refund.parts.front().book_id;
+  if (is_charged_back(record, refund)) {
+    object["status"] = "charged_back";
+  } else if (!refund.failure.empty()) {
+    object["failure"] = refund.failure;
+  }
   return object;
 }
 
@@ -91,14 +102,16 @@ json::Object money_json(const Record& record, int64_t amount_minor) {
 
 json::Object fulfilment_json(const Record& record, base::WallMs now_ms) {
   const Balance balance = balance_of(record);
+  const int64_t all_settled_minor = balance.charged_back_minor - balance.unassigned_minor;
   json::Object object{
       {"order_id", record.order.id.value},
       {"version", record.order.revision},
       {"status", to_text(balance.status)},
       {"paid", money_json(record, record.order.total.minor - record.written_off_minor)},
-      {"refunded", money_json(record, balance.refunded.gross_minor)},
+      {"refunded", money_json(record, balance.refunded.gross_minor - all_settled_minor)},
+      {"charged_back", money_json(record, balance.charged_back_minor)},
       {"refundable", money_json(record, balance.refundable.gross_minor)},
-      {"delivery_refundable", money_json(record, balance.delivery_refundable.gross_minor)}};
+      {"delivery_refundable", refundable_json(record, balance, balance.delivery_left)}};
   if (record.hidden) object["trial"] = true;
   object["lines"] = lines_json(record, balance);
   object["shipments"] = array_of(record.shipments, shipment_json);

@@ -48,6 +48,12 @@ constexpr Statement kStoreDispute{
     "VALUES ($1, $2, $3, $4, $5) ON CONFLICT (order_id, dispute_id) DO UPDATE "
     "SET status = excluded.status, reason = excluded.reason, amount_minor = excluded.amount_minor, "
     "label_pending = d.label_pending OR excluded.status = 'won' OR excluded.reason <> d.reason"};
+// No refund was decided in view of a new loss, so the loss settles any that is or becomes unpaid.
+// It settles none that was paid outside before it.
+constexpr Statement kPrepareRefundsForLoss{R"(
+  UPDATE orders.refund SET net_of_disputes = status = 'paid_outside' AND refund_id NOT IN (
+    SELECT refund_id FROM orders.settled_refunds($1) WHERE settled_minor > 0)
+  WHERE order_id = $1)"};
 constexpr Statement kMarkLabelled{
     "UPDATE orders.dispute SET label_pending = false "
     "WHERE order_id = $1 AND dispute_id = $2 AND status = $3"};
@@ -64,7 +70,7 @@ constexpr Statement kRefundSummary{
     "(SELECT ceil(extract(epoch FROM min(due_at) - now()) * 1000)::bigint FROM orders.refund_sync) "
     " AS next_sync_ms "
     "FROM orders.refund WHERE status NOT IN ('succeeded', 'paid_outside') "
-    "AND NOT orders.is_hidden(order_id)"};
+    "AND NOT orders.is_hidden(order_id) AND NOT orders.is_charged_back(refund)"};
 
 void store_unmatched(Change& change, const std::vector<UnmatchedRefund>& refunds) {
   std::vector<std::string> ids;
@@ -78,13 +84,24 @@ void store_unmatched(Change& change, const std::vector<UnmatchedRefund>& refunds
   change.writes.add(kReplaceUnmatched, {change.order.order.id.value, ids, amounts});
 }
 
-void store_dispute(Change& change, const Dispute& dispute) {
-  change.writes.add(kStoreDispute, {change.order.order.id.value, dispute.id,
-                                    to_text(dispute.status), dispute.reason, dispute.amount_minor});
+void store_dispute(Change& change, const Dispute& dispute, const base::Clock& clock) {
+  const Record before = change.order;
+  const std::string& order_id = before.order.id.value;
   const json::Object data{{"dispute_id", dispute.id}, {"status", to_text(dispute.status)}};
-  if (std::ranges::count(change.order.disputes, dispute.id, &Dispute::id) == 0)
-    change.record("dispute.opened", data);
-  if (is_decided(dispute.status)) change.record("dispute.closed", data);
+  const auto known = std::ranges::find(before.disputes, dispute.id, &Dispute::id);
+  const bool is_new = known == before.disputes.end();
+  if (is_new) change.record("dispute.opened", data);
+  if (is_decided(dispute.status) && (is_new || known->status != dispute.status)) {
+    change.record("dispute.closed", data);
+    if (dispute.status == DisputeStatus::kLost)
+      change.writes.add(kPrepareRefundsForLoss, {order_id});
+  }
+  change.writes.add(kStoreDispute, {order_id, dispute.id, to_text(dispute.status), dispute.reason,
+                                    dispute.amount_minor});
+  if (is_new) return;
+  change.order.disputes[static_cast<size_t>(known - before.disputes.begin())] = dispute;
+  for (RefundPlan& plan : plan_dispute_reversal(before, change.order))
+    store_changed_refund(change, std::move(plan), clock);
 }
 
 }  // namespace
@@ -131,7 +148,7 @@ absl::StatusOr<Record> apply_provider_state(postgres::Pool& pool, const Record& 
         change.record_refund(to_text(changed.status), changed);
     }
     if (changes.unmatched) store_unmatched(change, *changes.unmatched);
-    for (const Dispute& dispute : changes.disputes) store_dispute(change, dispute);
+    for (const Dispute& dispute : changes.disputes) store_dispute(change, dispute, pool.clock());
     return std::nullopt;
   };
   const Command command{crash::DurableWrite::kRefundStatus, record.order.id, record.order.revision};

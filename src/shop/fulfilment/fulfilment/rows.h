@@ -34,6 +34,9 @@ struct Change {
   std::vector<std::pair<std::string, json::Object>> entries = {};
 };
 
+// Stores an existing refund as an action or a reversed dispute has changed it.
+void store_changed_refund(Change& change, RefundPlan plan, const base::Clock& clock);
+
 struct Command {
   crash::DurableWrite write;
   ids::OrderId order_id;

@@ -23,7 +23,7 @@ constexpr Statement kNextVersion{
 constexpr Statement kRecordChange{"SELECT orders.record_change($1, $2, $3::jsonb)"};
 constexpr Statement kUpdateRefund{
     "UPDATE orders.refund SET status = $2, failure = $3, attempt_ids = $4, "
-    "assigned_refund_ids = $5, attempt_amounts = $6, amount_minor = $7, "
+    "assigned_refund_ids = $5, attempt_amounts = $6, amount_minor = $7, net_of_disputes = $8, "
     "status_changed_at = now() WHERE refund_id = $1"};
 
 // A row of Command::find_key.
@@ -108,7 +108,7 @@ void Change::update_refund(const Refund& refund) {
     amounts.push_back(attempt.amount_minor);
   }
   writes.add(kUpdateRefund, {refund.id, to_text(refund.status), refund.failure, ids, assigned,
-                             amounts, refund.amount.gross_minor});
+                             amounts, refund.amount.gross_minor, refund.net_of_disputes});
 }
 
 void Change::record_refund(std::string_view event, const Refund& refund) {
@@ -154,11 +154,15 @@ constexpr Statement kUpdateDestination{
 constexpr Statement kUpdateEmail{
     "UPDATE orders.orders SET customer_email = $2, email_version = email_version + 1 "
     "WHERE order_id = $1"};
-constexpr Statement kInsertRefund{
-    "INSERT INTO orders.refund (refund_id, order_id, reason, amount_minor, status, attempt_ids, "
-    "assigned_refund_ids, request_key, request_hash) "
-    "VALUES ($1, $2, $3, $4, $5, $6, $7, sha256(nullif($8::bytea, '')), "
-    "sha256(nullif($9::bytea, '')))"};
+// A refund that was separated from the refund $13 directly follows it, so that the totals of past
+// days do not change.
+constexpr Statement kInsertRefund{R"(
+  INSERT INTO orders.refund (refund_id, order_id, reason, amount_minor, status, failure, attempt_ids,
+    assigned_refund_ids, names_book, net_of_disputes, request_key, request_hash, created_at)
+  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, sha256(nullif($11::bytea, '')),
+    sha256(nullif($12::bytea, '')), coalesce(
+      (SELECT created_at + interval '1 microsecond' FROM orders.refund WHERE refund_id = $13),
+      clock_timestamp())))"};
 constexpr Statement kStoreRefundPart{
     "INSERT INTO orders.refund_part (refund_id, book_id, unshipped, returned, restocked, "
     "goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor) "
@@ -233,11 +237,23 @@ std::vector<int64_t> quantities_of(const Shipment& shipment, int64_t factor = 1)
   return quantities;
 }
 
-// Stores a refund that has a new attempt or was paid outside the provider.
-void replace_attempt(Change& change, Refund& refund, const base::Clock& clock) {
+// Names and stores a new refund. `origin_id` is the refund from which it was separated, if any.
+void insert_refund(Change& change, Refund& refund, const RequestKey& key,
+                   const std::string& origin_id, const base::Clock& clock) {
+  refund.id = new_id("ref_", clock);
   submit_attempt(change, refund, clock);
-  change.update_refund(refund);
-  if (refund.status == RefundStatus::kPaidOutside) change.record_refund("paid_outside", refund);
+  std::vector<std::string> attempt_ids, assigned;
+  for (const RefundAttempt& attempt : refund.attempts) {
+    attempt_ids.push_back(attempt.id);
+    assigned.push_back(attempt.assigned_refund_id);
+  }
+  change.writes.add(
+      kInsertRefund,
+      {refund.id, change.order.order.id.value, refund.reason, refund.amount.gross_minor,
+       to_text(refund.status), refund.failure, attempt_ids, assigned, refund.names_book,
+       refund.net_of_disputes, Bytes{key.key}, Bytes{key.request}, origin_id});
+  store_parts(change, refund);
+  change.order.refunds.push_back(refund);
 }
 
 std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
@@ -245,28 +261,18 @@ std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
   auto planned = plan_refund(change.order, request);
   if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
   RefundPlan& plan = std::get<RefundPlan>(planned);
-  for (Refund& reduced : plan.reduced) {
-    replace_attempt(change, reduced, clock);
-    store_parts(change, reduced);
+  for (const Refund& reduced : plan.reduced) store_changed_refund(change, {reduced}, clock);
+  insert_refund(change, plan.refund, key, "", clock);
+  change.id = plan.refund.id;
+  adjust_stock(change, plan.refund);
+  change.record_refund("created", plan.refund);
+  if (plan.settled) {
+    insert_refund(change, *plan.settled, {}, plan.refund.id, clock);
+    change.record_refund("created", *plan.settled);
   }
-  Refund& refund = change.order.refunds.emplace_back(std::move(plan.refund));
-  change.id = refund.id = new_id("ref_", clock);
-  submit_attempt(change, refund, clock);
-  std::vector<std::string> attempt_ids, assigned;
-  for (const RefundAttempt& attempt : refund.attempts) {
-    attempt_ids.push_back(attempt.id);
-    assigned.push_back(attempt.assigned_refund_id);
-  }
-  change.writes.add(kInsertRefund, {refund.id, change.order.order.id.value, refund.reason,
-                                    refund.amount.gross_minor, to_text(refund.status), attempt_ids,
-                                    assigned, Bytes{key.key}, Bytes{key.request}});
-  store_parts(change, refund);
-  adjust_stock(change, refund);
-  change.record_refund("created", refund);
   // The shop cannot tell which books a withdrawal covers, so the owner closes a partial one.
   const Balance left = balance_of(change.order);
-  if (!has_copies_left(left) && (left.refundable.gross_minor == 0 || left.dispute_lost))
-    close_open_withdrawal(change);
+  if (!has_copies_left(left) && left.refundable.gross_minor == 0) close_open_withdrawal(change);
   return std::nullopt;
 }
 
@@ -287,6 +293,18 @@ absl::StatusOr<Outcome> correct_shipment(
 }
 
 }  // namespace
+
+void store_changed_refund(Change& change, RefundPlan plan, const base::Clock& clock) {
+  Refund& refund = plan.refund;
+  Refund& stored = *std::ranges::find(change.order.refunds, refund.id, &Refund::id);
+  submit_attempt(change, refund, clock);
+  change.update_refund(refund);
+  if (refund.amount != stored.amount) store_parts(change, refund);
+  if (refund.status == RefundStatus::kPaidOutside && refund.status != stored.status)
+    change.record_refund("paid_outside", refund);
+  stored = refund;
+  if (plan.settled) insert_refund(change, *plan.settled, {}, refund.id, clock);
+}
 
 absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const RequestKey& key,
                              const ShipmentRequest& request, base::Deadline deadline) {
@@ -378,7 +396,7 @@ absl::StatusOr<Outcome> act_on_refund(postgres::Pool& pool, const Target& target
     auto planned = plan_refund_action(change.order, *found, action, pool.clock().wall_ms());
     if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
     change.id = refund_id;
-    replace_attempt(change, std::get<Refund>(planned), pool.clock());
+    store_changed_refund(change, std::get<RefundPlan>(std::move(planned)), pool.clock());
     return std::nullopt;
   });
 }
@@ -391,7 +409,9 @@ absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const ids::OrderId
     if (balance.status == Status::kCanceled) return std::nullopt;
     if (!change.order.shipments.empty())
       return Rejection{"too_late_to_cancel", "The order has been shipped."};
-    if (balance.disputed) return Rejection{"order_disputed", "Contact the shop."};
+    if (balance.dispute_open ||
+        (balance.charged_back_minor > 0 && dispute_blocks_shipments(balance)))
+      return Rejection{"order_disputed", "Contact the shop."};
     const RefundRequest all{std::string(kReasonCanceledByBuyer), /*all=*/true, /*restock=*/true};
     if (auto rejection = add_refund(change, {}, all, pool.clock())) return rejection;
     change.record("order.canceled_after_payment", {{"refund_id", change.id}});

@@ -62,6 +62,14 @@ class FulfilmentStore : public orders::OrdersStore {
   Record report(RefundStatus status) {
     return apply({{{record().refunds.at(0).attempts.back().id, status, "expired_card"}}});
   }
+  // Also checks that the database computes the same balance.
+  Balance decide_dispute(DisputeStatus status, int64_t amount_minor, const char* id = "dp") {
+    Balance balance = balance_of(apply({.disputes = {{id, status, "", amount_minor}}}));
+    EXPECT_EQ(joined("SELECT orders.refundable_minor('" + id_.value + "')"),
+              std::to_string(balance.refundable.gross_minor));
+    return balance;
+  }
+  static int64_t failed_refunds() { return read_refund_summary(pool(), deadline())->failed; }
   static std::vector<SyncLease> lease(base::DurationMs lease_ms = 60'000) {
     return lease_due_syncs(pool(), 10, lease_ms, deadline()).value();
   }
@@ -204,6 +212,59 @@ TEST_F(FulfilmentStore, BookingBeyondWhatIsRefundableReducesTheBlockedRefund) {
   EXPECT_EQ(balance_of(after).refunded.gross_minor, 2599);
   EXPECT_EQ(balance_of(after).refundable, shop::Part());
   EXPECT_TRUE(after.unmatched_refunds.empty());
+}
+
+TEST_F(FulfilmentStore, LostDisputeSettlesAFailedRefundUntilItIsReversed) {
+  refund_now({.amount_minor = 400});
+  report(RefundStatus::kFailed);
+  decide_dispute(DisputeStatus::kLost, 399);
+  EXPECT_EQ(failed_refunds(), 1);
+  EXPECT_EQ(decide_dispute(DisputeStatus::kLost, 400).refundable.gross_minor, 2199);
+  EXPECT_EQ(failed_refunds(), 0);
+  EXPECT_EQ(changes(), "refund.created refund.failed dispute.closed dispute.opened");
+  EXPECT_EQ(decide_dispute(DisputeStatus::kWon, 400).refundable.gross_minor, 2199);
+  EXPECT_EQ(failed_refunds(), 1);
+}
+
+TEST_F(FulfilmentStore, RefundAfterALostDisputeIsSettledOnlyByALaterOne) {
+  decide_dispute(DisputeStatus::kLost, 400);
+  refund_now({.amount_minor = 400});
+  report(RefundStatus::kFailed);
+  EXPECT_EQ(failed_refunds(), 1);
+  EXPECT_EQ(decide_dispute(DisputeStatus::kLost, 400, "second").refundable.gross_minor, 1799);
+  EXPECT_EQ(failed_refunds(), 0);
+}
+
+// The next three tests write rows as earlier versions did.
+TEST_F(FulfilmentStore, RefundPaidOutsideBeforeALostDisputeCountsBesideIt) {
+  refund_now({.amount_minor = 400});
+  sql("UPDATE orders.refund SET status = 'paid_outside'");
+  EXPECT_EQ(decide_dispute(DisputeStatus::kLost, 400).refundable.gross_minor, 1799);
+  decide_dispute(DisputeStatus::kWon, 400);
+  EXPECT_EQ(failed_refunds(), 0);
+}
+
+TEST_F(FulfilmentStore, RefundMarkedAsPaidOutsideForALostDisputeCountsOnce) {
+  refund_now({.amount_minor = 400});
+  decide_dispute(DisputeStatus::kLost, 400);
+  sql("UPDATE orders.refund SET status = 'paid_outside'");
+  EXPECT_EQ(decide_dispute(DisputeStatus::kLost, 400).refundable.gross_minor, 2199);
+  EXPECT_EQ(decide_dispute(DisputeStatus::kWon, 400).refundable.gross_minor, 2199);
+  EXPECT_EQ(failed_refunds(), 1);
+}
+
+TEST_F(FulfilmentStore, MoneyForCopiesThatWereRefundedWithoutItIsDue) {
+  const auto is_due = [&] { return joined("SELECT orders.has_refund_due('" + id_.value + "')"); };
+  refund_now({.lines = {{"bk_0002", 1}}});
+  EXPECT_EQ(is_due(), "f");
+  sql("UPDATE orders.refund SET amount_minor = 0, status = 'succeeded';"
+      "UPDATE orders.refund_part SET goods_minor = 0, goods_tax_minor = 0");
+  EXPECT_EQ(decide_dispute(DisputeStatus::kLost, 2599).lines[0].due_minor, 0);
+  EXPECT_EQ(is_due(), "f");
+  EXPECT_EQ(decide_dispute(DisputeStatus::kLost, 99).lines[0].due_minor, 1250);
+  EXPECT_EQ(is_due(), "t");
+  refund_now({.amount_minor = 1250, .book_id = "bk_0002"});
+  EXPECT_EQ(is_due(), "f");
 }
 
 TEST_F(FulfilmentStore, WithdrawalNeedsAShipmentAndIsClosedByRefundingIt) {

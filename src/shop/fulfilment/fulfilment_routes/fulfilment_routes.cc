@@ -99,6 +99,7 @@ fulfilment::RefundRequest read_refund_request(checkout::FieldReader& reader, boo
   request.all = reader.optional_flag("all").value_or(false);
   request.restock = reader.optional_flag("restock").value_or(false);
   request.delivery = reader.optional_flag("delivery").value_or(false);
+  request.disputed = reader.optional_flag("disputed");
   read_fulfilment_lines(reader, [&](auto& line, const std::string& book_id, uint32_t quantity) {
     request.lines.push_back({book_id, quantity, line.optional_flag("returned"),
                              line.optional_flag("restock").value_or(false)});
@@ -114,7 +115,11 @@ fulfilment::RefundRequest read_refund_request(checkout::FieldReader& reader, boo
     reader.reject("restock", "invalid", "Applies only to `all`. Each line has its own `restock`.");
   if (reader.find("provider_refund_id") != nullptr) {
     request.provider_refund_id = read_provider_refund_id(reader);
-    if (!by_amount) reader.reject("provider_refund_id", "invalid", "Applies only to `amount`.");
+    if (request.disputed) reader.reject("disputed", "invalid", "Does not apply to a booking.");
+  }
+  if (reader.find("book_id") != nullptr) {
+    request.book_id = reader.code("book_id", 64);
+    if (!by_amount) reader.reject("book_id", "invalid", "Applies only to `amount`.");
   }
   return request;
 }
@@ -324,10 +329,15 @@ api::Result preview_refund(api::Call& call, const fulfilment::Target& target,
   const auto planned = fulfilment::plan_refund(record, request);
   if (const auto* rejection = std::get_if<fulfilment::Rejection>(&planned))
     return rejection_problem(*rejection);
-  const shop::Part& amount = std::get<fulfilment::RefundPlan>(planned).refund.amount;
+  const auto& plan = std::get<fulfilment::RefundPlan>(planned);
+  const shop::Part amount = plan.refund.attempts.empty() ? shop::Part() : plan.refund.amount;
+  const int64_t charged_back_minor = plan.settled
+                                         ? plan.settled->amount.gross_minor
+                                         : plan.refund.amount.gross_minor - amount.gross_minor;
   return http::json_response(
       200, json::Object{{"amount", fulfilment::money_json(record, amount.gross_minor)},
-                        {"tax", fulfilment::money_json(record, amount.tax_minor)}});
+                        {"tax", fulfilment::money_json(record, amount.tax_minor)},
+                        {"charged_back", fulfilment::money_json(record, charged_back_minor)}});
 }
 
 constexpr api::Route kCreateRefund{
@@ -337,8 +347,8 @@ constexpr api::Route kCreateRefund{
     .summary = "Refund an order",
     .description =
         "Records a refund and restocks in one transaction. The provider pays it afterwards. An "
-        "open withdrawal is closed once nothing is left to refund. After a lost dispute, a refund "
-        "of copies has the amount 0.",
+        "open withdrawal is closed once nothing is left to refund. What a lost dispute has "
+        "returned is not sent again, and is recorded as a refund with the status `charged_back`.",
     .scope = operators::kOrders,
     .audit = "order.refund",
     .parameters =

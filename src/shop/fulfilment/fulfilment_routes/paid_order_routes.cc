@@ -2,6 +2,7 @@
 
 #include "api/customer_auth.h"
 #include "fulfilment/record.h"
+#include "fulfilment/record_json.h"
 #include "fulfilment/store.h"
 #include "fulfilment_routes/routes.h"
 #include "ordering_routes/order_request.h"
@@ -31,13 +32,11 @@ json::Object buyer_shipment_json(const fulfilment::Shipment& shipment) {
 }
 
 // A failed refund is still owed (docs/protocol.md B3), so the buyer sees it as pending.
-json::Object buyer_refund_json(const fulfilment::Refund& refund, const std::string& currency) {
-  const bool paid = refund.status == fulfilment::RefundStatus::kSucceeded ||
-                    refund.status == fulfilment::RefundStatus::kPaidOutside;
+json::Object buyer_refund_json(const fulfilment::Record& record, const fulfilment::Refund& refund) {
   return {{"id", refund.id},
           {"created_at", base::format_rfc3339(refund.created_at_ms)},
-          {"amount", {{"currency", currency}, {"minor", refund.amount.gross_minor}}},
-          {"status", paid ? "paid" : "pending"}};
+          {"amount", fulfilment::money_json(record, refund.amount.gross_minor)},
+          {"status", is_paid(record, refund) ? "paid" : "pending"}};
 }
 
 http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
@@ -46,8 +45,7 @@ http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
   for (const auto& shipment : record.shipments)
     if (!shipment.voided) shipments.push_back(buyer_shipment_json(shipment));
   for (const auto& refund : record.refunds) {
-    if (refund.amount.gross_minor > 0)
-      refunds.push_back(buyer_refund_json(refund, record.order.total.currency));
+    if (refund.amount.gross_minor > 0) refunds.push_back(buyer_refund_json(record, refund));
   }
   json::Object body{{"order_id", record.order.id.value},
                     {"version", record.order.revision},

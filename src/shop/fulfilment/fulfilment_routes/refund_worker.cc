@@ -28,6 +28,7 @@ base::Deadline database_deadline(const RefundServices& services) {
 contracts::payment::SyncRefundsRequest sync_request_of(const fulfilment::Record& record) {
   contracts::payment::SyncRefundsRequest request;
   request.set_order_id(record.order.id.value);
+  request.set_charged_back_minor(fulfilment::balance_of(record).charged_back_minor);
   for (const fulfilment::Refund& refund : record.refunds) {
     for (const fulfilment::RefundAttempt& attempt : refund.attempts) {
       contracts::payment::RefundAttempt& added = *request.add_attempts();

@@ -24,19 +24,22 @@ constexpr Statement kTryLockRetention{
     "set_config('enable_sort', 'off', true)"};
 
 // Retention and erasure share the next two conditions on orders.orders o.
-// A lost dispute blocks shipments, so its order's parcel is no longer owed.
+// No parcel is owed once a lost dispute has returned all money that was left.
 constexpr char kOwesParcel[] = R"(
   (o.state || '' = 'completed' AND o.fulfilment IN ('unshipped', 'partly_shipped') AND NOT EXISTS (
-    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status = 'lost' OFFSET 0)))";
+    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status = 'lost'
+      AND orders.refundable_minor(d.order_id) = 0 OFFSET 0)))";
 // The owner may need the buyer's details to settle any of these.
 constexpr char kHasOpenClaim[] = R"(
   EXISTS (
     SELECT FROM orders.refund r
     WHERE r.order_id = o.order_id AND r.status || '' NOT IN ('succeeded', 'paid_outside')
+      AND NOT orders.is_charged_back(r)
     UNION ALL
     SELECT FROM orders.withdrawal w WHERE w.order_id = o.order_id AND num_nulls(w.closed_at) = 1
     UNION ALL
-    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status || '' IN ('open', 'inquiry')))";
+    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id
+      AND (d.status || '' IN ('open', 'inquiry') OR orders.has_refund_due(d.order_id))))";
 
 // Ends the next four statements. Each starts with the predicate of a partial index.
 constexpr char kAndIsDue[] = R"(

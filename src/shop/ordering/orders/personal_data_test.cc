@@ -210,7 +210,10 @@ TEST_F(PersonalData, OwedParcelAndOpenClaimsBlockErasureAndRetention) {
       {"INSERT INTO orders.dispute SELECT order_id, 'dp', 'open', '', 1 FROM orders.orders",
        "UPDATE orders.dispute SET status = 'won'"},
       {"UPDATE orders.orders SET fulfilment = 'partly_shipped'",
-       "UPDATE orders.dispute SET status = 'lost'"}};
+       "UPDATE orders.dispute SET status = 'lost', amount_minor = 2599"},
+      {"UPDATE orders.dispute SET amount_minor = 100",
+       "UPDATE orders.dispute SET amount_minor = 2599; UPDATE orders.refund SET status = "
+       "'failed'"}};
   for (const auto& [open, settle] : opened_and_settled) {
     sql(open);
     EXPECT_THAT(erase("ada@example.org").unfinished, testing::ElementsAre(order.order_id.value))

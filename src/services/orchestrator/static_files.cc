@@ -143,14 +143,13 @@ void add_file_route(api::Routes& routes, const PageRoute& listed,
                     const std::shared_ptr<const api::StaticResponse>& file) {
   // The handler owns its declaration and the texts to which that refers.
   const auto texts = std::make_shared<const PageRoute>(listed);
-  const std::string_view type = texts->content_type;
   const auto route = std::make_shared<const api::Route>(api::Route{
       .method = "GET",
       .path = texts->path,
       .caller = api::Caller::kAnyone,
       .limit = api::Limit::kStatic,
       .dispatch = api::Dispatch::kNone,
-      .responses = {{.media = {type.substr(0, type.find(';'))}}},
+      .responses = {{.status = 200}},
   });
   routes.add(*route, [texts, route, file](api::Call& call) {
     file->respond(call);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { signIn } from './operator.js';
 import { ID, MINE, ORDER, mockOrder } from './order_mock.js';
-import { accessible, hasHeading, visit } from './shopper.js';
+import { accessible, hasHeading, returnToTab, visit } from './shopper.js';
 
 const euros = (minor) => ({ currency: 'EUR', minor });
 const BOOK = {
@@ -15,7 +15,6 @@ const BOOK = {
   condition: 'very_good', condition_note: 'Name on the flyleaf.', other_offers: [{ id: 'bk_0094', title: 'The Salt Road', language: 'en', condition: 'new', binding: 'paperback', price: euros(1234567), available: 0 }],
 };
 const mockBook = (page, book = () => BOOK) => page.route(`**/v1/books/${BOOK.id}`, (route) => route.fulfill({ json: book() }));
-const returnToTab = (page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
 const textOf = async (locator) => (await locator.innerText()).replace(/\s+/g, ' ').trim();
 const books = (page) => page.locator('#books .book');
 
@@ -122,6 +121,37 @@ test('the order page and the console keep updating when they are translated', as
   await operator.evaluate(translate, 'wraps each text');
   for (const name of ['System', 'Audit log']) await operator.getByRole('navigation').getByRole('link', { name }).click();
   await hasHeading(operator, 'Audit log');
+});
+
+test('other scripts get the native DOM methods and properties', async (t) => {
+  const page = await visit(t, '/help');
+  await hasHeading(page, 'How buying works');
+  const replaced = await page.locator('h1').evaluate((heading) => {
+    const untouched = document.body.appendChild(document.createElement('iframe')).contentDocument;
+    const names = [];
+    for (const [node, reference] of [[heading, untouched.createElement('h1')], [heading.firstChild, untouched.createTextNode('')]]) {
+      for (let owner = node; owner; owner = Object.getPrototypeOf(owner)) {
+        for (const [name, { value, get, set }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
+          if (name in reference && [value, get, set].some((part) => typeof part === 'function' && !`${part}`.includes('[native code]'))) names.push(name);
+        }
+      }
+    }
+    return names;
+  });
+  assert.deepEqual(replaced, []);
+});
+
+test('navigation works when another script changes the DOM in the same task', async (t) => {
+  const page = await visit(t, '/help');
+  await hasHeading(page, 'How buying works');
+  await page.getByRole('link', { name: 'Cart', exact: true }).evaluate((link) => {
+    link.click();  // React renders in a microtask.
+    document.body.removeChild(document.body.appendChild(document.createElement('iframe')));
+  });
+  await hasHeading(page, 'Cart');
+  await page.getByRole('link', { name: 'Orders', exact: true }).click();
+  await hasHeading(page, 'Orders');
+  assert.deepEqual(await page.locator('h1').allTextContents(), ['Orders']);
 });
 
 // ---- Lists ----

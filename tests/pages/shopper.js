@@ -111,6 +111,8 @@ export function sentOrders(page) {
 // Returns everything in the page's local and session storage as one string.
 export const allStorage = (page) => page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
 
+export const returnToTab = (page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+
 export const heading = (page) => page.getByRole('heading', { level: 1 });
 
 export async function hasHeading(page, text) {

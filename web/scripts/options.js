@@ -1,6 +1,7 @@
 // The esbuild options that the build, the development server and the tests share.
 import { fileURLToPath } from 'node:url';
 import { tables } from '../tables/make_tables.js';
+import { reactDom } from './react_dom.js';
 
 export const WEB = fileURLToPath(new URL('..', import.meta.url));
 
@@ -20,7 +21,7 @@ export const OPTIONS = {
   target: 'es2020',
   charset: 'utf8',
   loader: { '.woff2': 'file', '.svg': 'copy' },
-  plugins: [tables],
+  plugins: [tables, reactDom],
 };
 
 // shop.HASH.js → shop.js

@@ -4,15 +4,13 @@
 // text that is no longer in the page, or throws when it removes a node. So this file records the
 // children and texts that React gave each element, and restores them just before React changes that
 // element. The translator then translates it again. Unchanged elements keep their translation.
+//
+// The build renames React's DOM operations to those defined here (scripts/react_dom.js). The DOM's own
+// methods are not replaced, because a replacement cannot tell React's calls from those of Stripe.js.
 
 const childrenOf = new WeakMap<Node, Node[]>();
 const parentOf = new WeakMap<Node, Node>();
 const textOf = new WeakMap<Node, string>();
-
-const native = Node.prototype;
-
-// React marks its elements and text nodes with this property, followed by a random suffix.
-const isReactNode = (node: Node) => Object.keys(node).some((key) => key.startsWith('__reactFiber$'));
 
 function restoreChildren(parent: Node) {
   const children = childrenOf.get(parent) ?? [];
@@ -26,7 +24,7 @@ function restoreChildren(parent: Node) {
   for (const child of [...parent.childNodes]) if (parentOf.get(child) !== parent) child.remove();
   // Move as few nodes as possible, because an element that is moved loses the focus.
   children.forEach((child, index) => {
-    if (parent.childNodes[index] !== child) native.insertBefore.call(parent, child, parent.childNodes[index] ?? null);
+    if (parent.childNodes[index] !== child) parent.insertBefore(child, parent.childNodes[index] ?? null);
   });
 }
 
@@ -54,57 +52,40 @@ function record(parent: Node, child: Node, next: Node | null) {
   if (child instanceof Text && !textOf.has(child)) textOf.set(child, child.data);
 }
 
-// The translators of browsers and extensions bypass the page's prototypes, but those of translation
-// proxies do not. After a call with a foreign node, the rest of the running script is foreign too.
-let foreignScript = false;
-
-function isReactCall(child: Node): boolean {
-  if (!foreignScript && !isReactNode(child)) {
-    foreignScript = true;
-    queueMicrotask(() => { foreignScript = false; });
-  }
-  return !foreignScript;
+function insertBefore(this: Node, child: Node, next: Node | null = null): Node {
+  restore(this);
+  record(this, child, next);
+  return this.insertBefore(child, next);
 }
 
-function insertBefore<Child extends Node>(this: Node, child: Child, next: Node | null): Child {
-  if (isReactCall(child)) {
-    restore(this);
-    record(this, child, next);
-  }
-  return native.insertBefore.call(this, child, next) as Child;
+function removeChild(this: Node, child: Node): Node {
+  restore(this);
+  forget(child);
+  return this.removeChild(child);
 }
 
-function removeChild<Child extends Node>(this: Node, child: Child): Child {
-  if (isReactCall(child)) {
-    restore(this);
-    forget(child);
-  }
-  return native.removeChild.call(this, child) as Child;
+function setNodeValue(this: Node, text: string) {
+  const parent = parentOf.get(this);
+  if (parent) textOf.set(this, text);
+  // React does not insert the text of an element that has no other children.
+  const element = parent ?? this.parentNode;
+  if (element) restore(element);
+  this.nodeValue = text;
 }
 
-// Intercepts the DOM operations with which React changes children and text nodes. Call it once,
-// before the first render.
+function setTextContent(this: Node, text: string) {
+  restore(this);
+  this.textContent = text;
+}
+
+// Defines the operations with which React changes children and text nodes. Call it once, before the
+// first render, which fails without them.
 export function tolerateTranslation() {
-  Object.assign(Element.prototype, { insertBefore, removeChild, appendChild(this: Node, child: Node) { return insertBefore.call(this, child, null); } });
-  Object.defineProperty(Text.prototype, 'nodeValue', {
-    get(this: Text) { return this.data; },
-    set(this: Text, text: string | null) {
-      const parent = parentOf.get(this);
-      if (!foreignScript) {
-        if (parent) textOf.set(this, `${text ?? ''}`);
-        // React does not insert the text of an element that has no other children.
-        const element = parent ?? this.parentNode;
-        if (element) restore(element);
-      }
-      this.data = text ?? '';
-    },
-  });
-  const textContent = Object.getOwnPropertyDescriptor(native, 'textContent')!;
-  Object.defineProperty(Element.prototype, 'textContent', {
-    ...textContent,
-    set(this: Element, text: string | null) {
-      if (!foreignScript) restore(this);
-      textContent.set!.call(this, text);
-    },
+  Object.defineProperties(Node.prototype, {
+    reactAppendChild: { value: insertBefore },
+    reactInsertBefore: { value: insertBefore },
+    reactRemoveChild: { value: removeChild },
+    reactNodeValue: { set: setNodeValue },
+    reactTextContent: { set: setTextContent },
   });
 }

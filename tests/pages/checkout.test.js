@@ -73,7 +73,7 @@ test('two tabs with the same cart create one order', async (t) => {
   await fillIn(other, { ...newShopper(), 'Card number': newCard() });
   await buy(page).click();
   const order = await waitUntilPaid(page);
-  await other.getByText('This cart has been bought.').waitFor();
+  await other.getByText('There is already an order for this cart.').waitFor();
   await other.getByRole('link', { name: 'See the order' }).click();
   assert.equal(await waitUntilPaid(other), order);
 });
@@ -151,7 +151,7 @@ test('a reload during checkout without the status query does not order twice', a
   // A different card.
   await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });
   await buy(page).click();
-  await page.getByText('You have already bought this cart.').waitFor();
+  await page.getByText('An earlier try reached us after all').waitFor();
   await page.getByRole('link', { name: 'See the order' }).click();
   assert.equal(await waitUntilPaid(page), order().id);
   // Only the order's customer sees the titles.

@@ -23,6 +23,21 @@ test('the page shows each status change', async (t) => {
   await hasHeading(page, 'Paid, and ready to go out.');
 });
 
+test('the first step is "Ordered" only once the order is accepted', async (t) => {
+  const { page, update } = await openOrder(t, { status: 'submitting' });
+  assert.match(await page.locator('[aria-current=step]').textContent(), /^On its way to us/);
+  update({ status: 'accepted' });
+  await page.locator('[aria-current=step]', { hasText: 'Ordered' }).waitFor();
+});
+
+test('the checkout does not call the order of its cart bought, because it may not be accepted', async (t) => {
+  const kept = { ...MINE, cart: { key: MINE.placed[0].key, items: [{ book_id: 'bk_0267', quantity: 1 }] } };
+  const page = await visit(t, '/cart/checkout', { kept, before: (blankPage) => mockOrder(blankPage, () => ({ ...ORDER, status: 'rejected', reason: 'card_declined' })) });
+  assert.equal(await page.locator('.empty p').textContent(), 'There is already an order for this cart. Please check its status.');
+  await page.getByRole('link', { name: 'See the order' }).click();
+  await hasHeading(page, 'Your bank declined the payment.');
+});
+
 test('the page shows the parts of the total and the delivery time', async (t) => {
   const { page } = await openOrder(t, {});
   assert.equal(await totalsText(page), 'Subtotal €52.47 Voucher WINTER −€14.94 Delivery €3.95 Includes 7% tax €2.71 Total €41.48');

@@ -163,7 +163,7 @@ function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnTy
   const publishableKey = shop.payment.publishable_key;
   const quotedLines = withQuotedPrices(cartLines.lines, quote);
   const purchase = usePurchase(element, form, { ...cartLines, lines: quotedLines }, pricing, shop.payment.provider === 'stripe');
-  const { attempt, isOwnAttempt, bought, earlier, preparing, card, submit, stop } = purchase;
+  const { attempt, isOwnAttempt, placedOrder, earlier, preparing, card, submit, stop } = purchase;
   const currentNotice = !attempt && (cartLines.offline || pricing.offline) ? notice('offline') : purchase.currentNotice;
   const lines = attempt?.lines ?? quotedLines;
   const price = attempt?.price ?? shown;
@@ -172,8 +172,8 @@ function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnTy
   const contents = contentsOf(cartLines.lines.map(({ item }) => item));
   const [contentsAtMount] = useState(contents);
 
-  if (bought?.awaitsPayment) return <Placeholder text={t('alert.unpaid')} link={t('alert.pay_or_cancel')} href={`/orders/${bought.id}`} />;
-  if (bought) return <Placeholder text={t(earlier ? 'checkout.bought_earlier' : 'checkout.bought')} link={t('checkout.see_order')} href={`/orders/${bought.id}`} />;
+  if (placedOrder?.awaitsPayment) return <Placeholder text={t('alert.unpaid')} link={t('alert.pay_or_cancel')} href={`/orders/${placedOrder.id}`} />;
+  if (placedOrder) return <Placeholder text={t(earlier ? 'checkout.order_exists_earlier' : 'checkout.order_exists')} link={t('checkout.see_order')} href={`/orders/${placedOrder.id}`} />;
   if (attempt && !isOwnAttempt) return <PendingAttempt attempt={attempt}>{currentNotice && <NoticeBox currentNotice={currentNotice} />}<StopTrying stop={stop} /></PendingAttempt>;
   if (!lines.length) return <Placeholder text={`${currentNotice?.summary ?? ''} ${t('checkout.empty')}`} link={t('cart.find_book')} href="/" />;
   if (!lines.some(({ quantity }) => quantity > 0)) {

@@ -74,12 +74,13 @@ function statusMessage(order: Order, { late, inCart }: Record<'late' | 'inCart',
 function Steps({ order }: { order: Order }) {
   const currentStep = Math.max(0, STEPS.findIndex((status) => status === order.status));
   const done = order.status === 'completed';
+  const currentLabel = order.status === 'executing' ? 'order.step.executing_now' : order.status !== STEPS[currentStep] && 'orders.status.received';
   return (
     <ol className="steps">{STEPS.map((status, i) => {
       const since = i === 0 ? order.created_at : i === currentStep ? order.updated_at : undefined;
       return (
         <li key={status} className={i < currentStep || done ? 'done' : i === currentStep ? 'now' : undefined} aria-current={i === currentStep ? 'step' : undefined}>
-          {t(i === currentStep && status === 'executing' ? 'order.step.executing_now' : `order.step.${status}`)} {since && <time dateTime={since}>{time(since)}</time>}
+          {t(i === currentStep && currentLabel ? currentLabel : `order.step.${status}`)} {since && <time dateTime={since}>{time(since)}</time>}
         </li>
       );
     })}</ol>

@@ -132,7 +132,7 @@ export type Card = ReturnType<typeof useCard>;
 
 // Drives the checkout page and navigates to the order once it is placed. Returns:
 // - `attempt`: the unresolved attempt of any tab; `isOwnAttempt` if this page started it.
-// - `bought`: the order placed for this cart; `earlier` if an earlier request created it.
+// - `placedOrder`: the order for this cart, which need not be accepted; `earlier` if an earlier request created it.
 // - `currentNotice`: the notice to show, if any.
 // - `preparing`: the books and the card are being checked before an attempt.
 // - `card`: see useCard().
@@ -147,7 +147,9 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
   const { currentNotice, showRejection, showNotice } = useRejection(element, form, reload);
   const card = useCard(usesStripe, untold);
   const latestQuote = useRef<Quote>();
-  latestQuote.current = pricing.quote;
+  // A wallet's payment sheet can hide the page, and the return renews the quote. Until the response, the
+  // previous quote counts; the server checks its total.
+  latestQuote.current = pricing.shown;
   const own = useOwnAttempt();
   const [preparing, setPreparing] = useState(false);
   // Placed while this page was loading.
@@ -155,11 +157,11 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
   const [pendingAtMount] = useState(Boolean(attempt ?? unseenOrder));
   const key = useRef((storedCart ?? unseenOrder)?.key);  // Identifies the order after the cart is deleted.
   if (attempt) key.current = storedCart?.key;
-  const bought = placed.find((order) => key.current && order.key === key.current);
+  const placedOrder = placed.find((order) => key.current && order.key === key.current);
   const earlier = EARLIER_ORDER_CODES.includes(own.lastCode ?? '');
-  const shouldRedirect = bought !== undefined && !earlier && (pendingAtMount || own.id !== undefined);
+  const shouldRedirect = placedOrder !== undefined && !earlier && (pendingAtMount || own.id !== undefined);
 
-  useLayoutEffect(() => { if (shouldRedirect) navigate(`/orders/${bought.id}`, { replace: true }); }, [shouldRedirect]);
+  useLayoutEffect(() => { if (shouldRedirect) navigate(`/orders/${placedOrder.id}`, { replace: true }); }, [shouldRedirect]);
   useEffect(() => { if (attempt) showNotice(undefined); }, [attempt?.id]);
   useLayoutEffect(() => { if (untold) showRejection(untold.press === own.id ? untold : withoutFields(untold), own.lines); }, [untold?.press]);
   useEffect(() => cart.clearRejection, []);
@@ -185,7 +187,8 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
     if (applyNewVoucher(form) || !quote) return showNotice(notice('check_total'));
     element.current.querySelector<HTMLElement>('[type=submit]')?.focus();  // A disabled field would lose the focus.
     setPreparing(true);
-    const [changed, method] = await Promise.all([hasChangedOffer(lines), card.methodFor(values)]);
+    const method = await card.methodFor(values);
+    const changed = await hasChangedOffer(lines);  // Afterwards, because a payment sheet can stay open for minutes.
     setPreparing(false);
     const cartKey = keyToSubmit();
     if (!cartKey || !element.current) return;
@@ -201,7 +204,7 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
 
   const waitNotice = attempt && pendingNotice(attempt, own);
   return {
-    submit, preparing, card, attempt, bought, earlier,
+    submit, preparing, card, attempt, placedOrder, earlier,
     currentNotice: attempt ? waitNotice : currentNotice ?? cartNotice(pricing.problem, lines),
     isOwnAttempt: attempt?.id === own.id,
     stop: waitNotice && isSending(attempt) ? () => attempts.stop(attempt.id, 'stopped') : undefined,

@@ -3,27 +3,66 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { defineChallengeTests } from './challenge_cases.js';
-import { accessible, addToCart, allStorage, buy, fillIn, hasHeading, newShopper, sentOrders, visit, waitForTotal } from './shopper.js';
+import { accessible, addToCart, allStorage, buy, fillIn, hasHeading, newShopper, returnToTab, sentOrders, visit, waitForTotal } from './shopper.js';
 
 const CARDS = { approved: '4242424242424242', challenged: '4000002760003184', declined: '4000000000000341' };
+const TITLE = 'A Test Book';  // Imported by the suite, with enough copies.
 const SCRIPT_URL = 'https://js.stripe.com/dahlia/stripe.js';
 const CARD_FRAME = '<!doctype html><html lang="en"><title>Card</title><label>Card number <input></label></html>';
 
+// The ways in which a script can attach a node to an empty parent, and remove it. Stripe.js uses the first.
+const DOM_METHODS = {
+  'appendChild and removeChild': [(parent, node) => parent.appendChild(node), (node) => node.parentNode.removeChild(node)],
+  'insertBefore and textContent': [(parent, node) => parent.insertBefore(node, null), (node) => { node.parentNode.textContent = ''; }],
+  'append and remove': [(parent, node) => parent.append(node), (node) => node.remove()],
+  'prepend and innerHTML': [(parent, node) => parent.prepend(node), (node) => { node.parentNode.innerHTML = ''; }],
+  'insertAdjacentElement and outerHTML': [(parent, node) => parent.insertAdjacentElement('beforeend', node), (node) => { node.outerHTML = ''; }],
+  'before and adoptNode': [(parent, node) => parent.appendChild(new Text()).before(node), (node) => document.adoptNode(node)],
+  'after and a move': [(parent, node) => parent.appendChild(new Text()).after(node), (node) => document.createElement('div').appendChild(node)],
+  replaceChild: [(parent, node) => parent.replaceChild(node, parent.appendChild(new Text())), (node) => node.parentNode.replaceChild(new Text(), node)],
+  replaceChildren: [(parent, node) => parent.replaceChildren(node), (node) => node.parentNode.replaceChildren()],
+  replaceWith: [(parent, node) => parent.appendChild(new Text()).replaceWith(node), (node) => node.replaceWith()],
+  Range: [
+    (parent, node) => { const range = new Range(); range.selectNodeContents(parent); range.insertNode(node); },
+    (node) => { const range = new Range(); range.selectNode(node); range.deleteContents(); },
+  ],
+};
+
 // Runs in the page. Like Stripe.js, it keeps the card in a frame of another origin and throws if
-// createPaymentMethod() is called without submit(). `window.stripeOptions` records the options.
-function stripeStub() {
+// createPaymentMethod() is called without submit(). `window.stripeOptions` records the options. With
+// `window.walletSelected`, submit() opens the wallet's payment sheet.
+function stripeStub(attach, detach) {
   const post = (path, body) => fetch(`https://api.stripe.com${path}`, { method: 'POST', body: JSON.stringify(body) }).then((response) => response.json());
   const element = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  async function showDialog(content, buttons) {
+    const dialog = element('dialog');
+    dialog.append(content);
+    attach(document.body.appendChild(element('div')), dialog);
+    dialog.showModal();
+    const choice = await new Promise((resolve) => {
+      for (const [textContent, result] of buttons) dialog.append(element('button', { textContent, onclick: () => resolve(result) }));
+    });
+    detach(dialog);
+    return choice;
+  }
+  function showPaymentSheet() {
+    // Stricter than Chromium's user activation, which lasts for seconds, because Safari's does not.
+    if (window.event?.type !== 'submit' || !navigator.userActivation.isActive) throw new Error('the payment sheet needs a user activation');
+    return showDialog(element('output', { textContent: window.stripeOptions.amount }), [['Pay', true], ['Close', false]]);
+  }
   window.Stripe = (key, { locale }) => ({
     elements(options) {
       window.stripeOptions = { key, locale, ...options };
       const frame = element('iframe', { src: 'https://js.stripe.com/card.html', title: 'Card' });
       return {
-        create: () => ({ on() {}, update() {}, mount: (node) => node.append(frame), destroy: () => frame.remove() }),
+        create(_type, { wallets }) {
+          window.stripeOptions.wallets = wallets;
+          return { on() {}, update() {}, mount: (node) => attach(node, frame), destroy: () => detach(frame) };
+        },
         update: (changes) => Object.assign(window.stripeOptions, changes),
         async submit() {
-          this.submitted = true;
-          return {};
+          this.submitted = !window.walletSelected || await showPaymentSheet();
+          return this.submitted ? {} : { error: { type: 'validation_error', message: 'The payment sheet was closed.' } };
         },
       };
     },
@@ -34,12 +73,7 @@ function stripeStub() {
       return post('/payment_method', {});
     },
     async handleNextAction({ clientSecret }) {
-      const dialog = document.body.appendChild(element('dialog'));
-      dialog.showModal();
-      const success = await new Promise((resolve) => {
-        for (const [textContent, result] of [['Pass the check', true], ['Fail the check', false], ['Close']]) dialog.append(element('button', { textContent, onclick: () => resolve(result) }));
-      });
-      dialog.remove();
+      const success = await showDialog(element('iframe', { title: 'Bank' }), [['Pass the check', true], ['Fail the check', false], ['Close']]);
       return success === undefined ? { error: { type: 'api_connection_error' } } : post('/challenge', { client_secret: clientSecret, success });
     },
   });
@@ -52,9 +86,9 @@ async function callDouble(path, parameters) {
 
 const cardField = (page) => page.frameLocator('iframe[title=Card]').getByLabel('Card number');
 
-async function serveStripe(page) {
+async function serveStripe(page, [attach, detach]) {
   const reply = (route, json) => route.fulfill({ json, headers: { 'Access-Control-Allow-Origin': '*' } });
-  await page.route(SCRIPT_URL, (route) => route.fulfill({ contentType: 'text/javascript', body: `(${stripeStub})()` }));
+  await page.route(SCRIPT_URL, (route) => route.fulfill({ contentType: 'text/javascript', body: `(${stripeStub})(${attach}, ${detach})` }));
   await page.route('https://js.stripe.com/card.html', (route) => route.fulfill({ contentType: 'text/html', body: CARD_FRAME }));
   await page.route('https://api.stripe.com/payment_method', async (route) => {
     const number = await cardField(page).inputValue();
@@ -68,17 +102,21 @@ async function serveStripe(page) {
   });
 }
 
-// Fails the test if a page before the checkout contacts Stripe, or if any request has a card number.
-async function toCheckout(t, prepare) {
+// Fails the test if a page before the checkout contacts Stripe, if any request has a card number, or if
+// the page logs an exception, as React does with those that it catches.
+async function toCheckout(t, { prepare, methods = Object.values(DOM_METHODS)[0] } = {}) {
+  const exceptions = [];
   const requests = [];
   const page = await visit(t, '/', { before: async (empty) => {
     empty.setDefaultTimeout(60_000);  // A payment passes through the double and all services.
     empty.on('request', (request) => requests.push(`${request.url()} ${JSON.stringify(request.headers())} ${request.postData()}`));
-    await serveStripe(empty);
+    empty.on('console', (message) => { if (/(Error|Exception):/.test(message.text())) exceptions.push(message.text()); });
+    await serveStripe(empty, methods);
     await prepare?.(empty);
   } });
   t.after(() => assert.deepEqual(requests.filter((text) => Object.values(CARDS).some((number) => text.includes(number))), []));
-  await addToCart(page, 'Dune');
+  t.after(() => assert.deepEqual(exceptions, []));
+  await addToCart(page, TITLE);
   await page.getByRole('link', { name: 'Go to the cart' }).click();
   await page.getByRole('link', { name: 'Check out' }).waitFor();
   assert.deepEqual(requests.filter((text) => text.includes('stripe.com')), []);
@@ -121,6 +159,7 @@ test('the Payment Element replaces the card fields and follows the total', async
   assert.deepEqual(await page.evaluate(() => window.stripeOptions), {
     key: 'pk_test_123', locale: 'en', mode: 'payment', amount: total.minor, currency: 'eur', captureMethod: 'manual', paymentMethodCreation: 'manual',
     paymentMethodTypes: ['card'], appearance: { theme: 'stripe' }, params: { billing_details: { ...customer, address } },
+    wallets: { applePay: 'auto', googlePay: 'auto', link: 'never' },
   });
   assert.ok(!(await allStorage(page)).includes(CARDS.approved));
   await page.reload();
@@ -139,19 +178,100 @@ test('a rejected checkout keeps the card in the Payment Element', async (t) => {
   await hasHeading(page, 'Paid, and ready to go out.');
 });
 
-test('a declined card keeps the cart, and another card completes the order', async (t) => {
+// Also fails if a part of the previous page remains.
+async function showsOnly(page, title) {
+  await hasHeading(page, title);
+  assert.deepEqual(await page.locator('h1').allTextContents(), [title]);
+  assert.equal(await page.locator('iframe, dialog').count(), 0);
+}
+
+for (const [name, methods] of Object.entries(DOM_METHODS)) {
+  test(`with ${name}, a declined card keeps the cart, and another card completes the order`, async (t) => {
+    const page = await toCheckout(t, { methods });
+    await enterCard(page, 'declined');
+    await buy(page).click();
+    await showsOnly(page, 'Your bank declined the payment.');
+    await page.getByRole('link', { name: 'Pay with another card' }).click();
+    await enterCard(page, 'approved');
+    await buy(page).click();
+    await showsOnly(page, 'Paid, and ready to go out.');
+  });
+
+  test(`with ${name}, a checkout that is left and entered again passes a challenge`, async (t) => {
+    const page = await toCheckout(t, { methods });
+    await cardField(page).waitFor();
+    await page.goBack();
+    await showsOnly(page, 'Cart');
+    await page.getByRole('link', { name: 'Check out' }).click();
+    await enterCard(page, 'challenged');
+    await buy(page).click();
+    await page.getByRole('button', { name: 'Pass the check' }).click();
+    await showsOnly(page, 'Paid, and ready to go out.');
+  });
+}
+
+// ---- Apple Pay and Google Pay ----
+
+const sheetButton = (page, name) => page.getByRole('dialog').getByRole('button', { name });
+
+// The stub's wallet holds the card of the card field.
+async function toPaymentSheet(t) {
   const page = await toCheckout(t);
-  await enterCard(page, 'declined');
-  await buy(page).click();
-  await hasHeading(page, 'Your bank declined the payment.');
-  await page.getByRole('link', { name: 'Pay with another card' }).click();
+  await page.evaluate(() => { window.walletSelected = true; });
   await enterCard(page, 'approved');
   await buy(page).click();
-  await hasHeading(page, 'Paid, and ready to go out.');
+  await sheetButton(page, 'Pay').waitFor();
+  return { page, orders: sentOrders(page) };
+}
+
+test('a closed payment sheet orders nothing, and the next one shows the total that is ordered', async (t) => {
+  const { page, orders } = await toPaymentSheet(t);
+  const amount = async () => Number(await page.locator('dialog output').textContent());
+  const standard = await amount();
+  await sheetButton(page, 'Close').click();
+  await page.getByText('The payment sheet was closed.').waitFor();
+  await page.getByLabel('Express').check();
+  await waitForTotal(page);
+  await buy(page).press('Enter');
+  const express = await amount();
+  await sheetButton(page, 'Pay').click();
+  await showsOnly(page, 'Paid, and ready to go out.');
+  assert.ok(express > standard);
+  assert.deepEqual(orders.map((order) => order.expected_total.minor), [express]);
 });
 
+test('a payment sheet that hid the page orders before the quote is renewed', async (t) => {
+  const { page } = await toPaymentSheet(t);
+  await page.route('**/v1/quotes', () => { /* The response is withheld. */ });
+  await Promise.all([page.waitForRequest('**/v1/quotes'), returnToTab(page)]);
+  await sheetButton(page, 'Pay').click();
+  await showsOnly(page, 'Paid, and ready to go out.');
+});
+
+const changeResponses = (page, url, change) => page.route(url, async (route) => route.fulfill({ json: change(await (await route.fetch()).json()) }));
+
+test('a total that changes behind the payment sheet is not ordered', async (t) => {
+  const { page, orders } = await toPaymentSheet(t);
+  await changeResponses(page, '**/v1/quotes', (quote) => ({ ...quote, totals: { ...quote.totals, grand: { currency: 'EUR', minor: 9900 } } }));
+  await returnToTab(page);
+  await page.locator('.totals').getByText('€99.00').waitFor();
+  await sheetButton(page, 'Pay').click();
+  await page.getByText('Please check the total first.').waitFor();
+  assert.deepEqual(orders, []);
+});
+
+test('a book whose condition changes behind the payment sheet is not ordered', async (t) => {
+  const { page, orders } = await toPaymentSheet(t);
+  await changeResponses(page, '**/v1/books/*', (book) => ({ ...book, condition: 'good' }));
+  await sheetButton(page, 'Pay').click();
+  await page.getByText('The description of a book has changed.').waitFor();
+  assert.deepEqual(orders, []);
+});
+
+// ---- Loading ----
+
 test('if Stripe.js does not load, the checkout states so and sends no order', async (t) => {
-  const page = await toCheckout(t, (empty) => empty.route(SCRIPT_URL, (route) => route.abort(), { times: 1 }));
+  const page = await toCheckout(t, { prepare: (empty) => empty.route(SCRIPT_URL, (route) => route.abort(), { times: 1 }) });
   const orders = sentOrders(page);
   await page.getByText('We could not load the card form from Stripe.').waitFor();
   await waitForTotal(page);

@@ -76,6 +76,12 @@ def test_only_the_shops_pages_allow_stripe(shop):
     assert "stripe" not in policy("/console") + policy("/v1/shop")
 
 
+def test_no_header_blocks_the_wallets(shop):
+    headers = request(shop.platform, "GET", "/cart/checkout").headers
+    for name in ("Permissions-Policy", "Cross-Origin-Opener-Policy", "Cross-Origin-Embedder-Policy"):
+        assert name not in headers
+
+
 def test_challenge_is_passed_failed_and_abandoned_in_a_browser(shop, monkeypatch):
     monkeypatch.setenv("PATH", path_with_npm())
     run_browser_tests(shop.platform, *(path.name for path in PAGES.glob("stripe_*.js")), STRIPE_DOUBLE_URL=shop.stripe.url)

@@ -11,6 +11,7 @@ export interface CardElement {
   setTotal: (total: Money) => void;
   setReadOnly: (readOnly: boolean) => void;
   destroy: () => void;
+  // Call it within the click, before any `await`: a wallet's payment sheet needs the user activation.
   // `error` is the provider's message, in the page's language.
   createMethod: (billing: Billing) => Promise<PaymentMethod | { error?: string }>;
 }

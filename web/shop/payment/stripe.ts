@@ -34,7 +34,7 @@ export async function mountCardElement(publishableKey: string, container: HTMLEl
   });
   // The checkout has its own address fields. With 'never', Stripe would require even the parts that a country lacks.
   const element = elements.create('payment', {
-    fields: { billingDetails: { address: 'if_required' } }, wallets: { applePay: 'never', googlePay: 'never', link: 'never' },
+    fields: { billingDetails: { address: 'if_required' } }, wallets: { applePay: 'auto', googlePay: 'auto', link: 'never' },
   });
   element.on('loaderror', onLoadError);
   element.mount(container);

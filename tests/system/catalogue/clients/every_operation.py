@@ -182,8 +182,8 @@ def purchase():
     assert visitor.open_buyer_receipt(order.id, access_token=order.token) == receipt
     Client(api.BooksApi, order.token).list_my_recommendations()
     visitor.request_order_link(api.OrderLinkRequest(email=order.email))
+    wait_for(lambda: admin.get_admin_order_timeline(order.id).events, "the timeline", TIMEOUT_SECONDS)
     assert Client(api.OrdersApi, OPERATOR_TOKEN).get_order_timeline(order.id).events
-    assert admin.get_admin_order_timeline(order.id).events
     admin.list_order_attempts(order.id)
     admin.get_order_log(order.id)
     assert order.buyer.cancel_order(order.id).fulfilment.status == "canceled"

@@ -1,8 +1,8 @@
 """Custom checks for `./bookstore test --suite schemathesis`."""
 import jsonschema_rs
 import schemathesis
+from schemathesis.core.failures import AcceptedNegativeData
 from schemathesis.generation import GenerationMode
-from schemathesis.openapi.checks import AcceptedNegativeData
 
 # Errors that the schema cannot express: too many copies across lines, an unknown book, a card number in a name,
 # or a voucher that cannot be used.

@@ -22,6 +22,7 @@ constexpr postgres::Statement kStockedBook{
     "WHERE free >= $1 AND price_minor BETWEEN 500 AND 2500 ORDER BY random() LIMIT 1"};
 constexpr postgres::Statement kLeastStock{
     "SELECT book_id, greatest(free, 0) + 1 AS quantity FROM inventory.published_stock "
+    "JOIN catalogue.published_books USING (book_id) "
     "WHERE free < 20 ORDER BY quantity, book_id LIMIT 1"};
 constexpr postgres::Statement kFreeStock{
     "SELECT free AS n FROM inventory.published_stock WHERE book_id = $1"};

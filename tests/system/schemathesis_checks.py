@@ -11,7 +11,7 @@ NOT_IN_SCHEMA = {"quantity_limit", "unknown_book", "card_number", "voucher_unkno
 # The document gives each field one type, but the server converts these fields of forms (docs/api.md).
 INTEGERS = {"quantity", "version", "amount", "days", "expiry_month", "expiry_year"}
 CODES = {"book_id", "tracking_number", "provider_refund_id", "cvc", "postal_code", "email"}
-NULL_IF_EMPTY = {"all", "restock", "returned", "delivery", "preview", "amount", "types", "shipping_class"}
+NULL_IF_EMPTY = {"all", "restock", "returned", "delivery", "disputed", "preview", "amount", "types", "shipping_class"}
 
 
 @schemathesis.check

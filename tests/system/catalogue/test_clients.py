@@ -102,6 +102,15 @@ def test_openapi_generator_go_client_compiles(run):
     run("env", "CGO_ENABLED=0", "GOTOOLCHAIN=local", PINNED, "go", "build", ".")
 
 
+def test_successful_responses_of_an_operation_have_one_schema(shop):
+    """The Go client decodes all of them as the first."""
+    for operations in json.load(urllib.request.urlopen(f"{shop.url}/openapi.json"))["paths"].values():
+        for operation in operations.values():
+            bodies = [response.get("content", {}).get("application/json")
+                      for status, response in operation["responses"].items() if status.startswith("2")]
+            assert len({json.dumps(body["schema"]) for body in bodies if body}) <= 1, operation["operationId"]
+
+
 def test_redocly_reports_no_error(run):
     run("cp", CLIENTS / "package.json", CLIENTS / "package-lock.json", ".")
     run("npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts")

@@ -94,7 +94,8 @@ function disputeQuestion({ charged_back, refunds, refundable }: Fulfilment, { ki
   return `The bank has returned ${money({ ...charged_back, minor })}. Was that dispute about what you are refunding?`;
 }
 
-type Preview = Schema<'RefundPreview'> & { request: { version: number } };
+type Amounts = Required<Pick<Schema<'RefundResult'>, 'amount' | 'tax' | 'charged_back'>>;
+type Preview = Amounts & { request: { version: number } };
 
 function describe({ amount, tax, charged_back }: Preview, unmatched?: UnmatchedRefund) {
   const deducted = charged_back.minor > 0 ? `The bank has already returned ${money(charged_back)} of the price. ` : '';
@@ -123,7 +124,7 @@ export function RefundForm({ fulfilment, unmatched, report, onClose }: RefundFor
     if (question && !values.disputed) return reject({}, 'Choose whether the dispute was about what you are refunding.');
     const disputed = question ? values.disputed === 'yes' : undefined;
     const request = { version: fulfilment.version, reason: values.reason.trim(), provider_refund_id: unmatched?.id, disputed, ...selection };
-    const amounts = await submit<Schema<'RefundPreview'>>(path, { ...request, preview: true });
+    const amounts = await submit<Amounts>(path, { ...request, preview: true });
     if (amounts) setPreview({ ...amounts, request, values });
   };
   const refund = async ({ request, amount }: Preview) => {

@@ -359,8 +359,8 @@ constexpr api::Route kCreateRefund{
           "returns the first id and changes nothing. Required unless `preview` is true."}},
     .body = {"RefundRequest"},
     .responses =
-        {{200, "The preview.", "RefundPreview"},
-         {202, "The refund is recorded.", "FulfilmentResult"},
+        {{200, "The preview.", "RefundResult"},
+         {202, "The refund is recorded.", "RefundResult"},
          kWrongState,
          {422,
           "A field is invalid or exceeds what is left, or the key was used for another request."}},

@@ -70,7 +70,7 @@ class KeywordSearchTest : public testing::Test {
 };
 
 TEST_F(KeywordSearchTest, EveryPhraseMustOccurAsWholeWordsInOneField) {
-  const std::string phrases = R"("white whale" "moby dick" "melville" "a" "a" "!" )";
+  const std::string phrases = R"("white whale" "moby dick" "melville" "the" "the" "!" )";
   EXPECT_THAT(search_ids(phrases + R"("the oceans")"), ElementsAre("whale"));
   for (const char* absent : {R"("the ocean")", R"("whale herman")", R"("an")"})
     EXPECT_THAT(search_ids(phrases + absent), IsEmpty()) << absent;

@@ -300,7 +300,7 @@ def play_and_compare(platform, sequences, read_provider):
         add_book(platform, book, price, STOCK)
     with concurrent.futures.ThreadPoolExecutor(CONCURRENT_SEQUENCES) as threads:
         list(threads.map(Sequence.play, sequences))
-    platform.run("audit", "--wait", TIMEOUT_SECONDS)
+    assert "still owed" not in platform.run("audit", "--wait", TIMEOUT_SECONDS)
     assert expect(200, admin(platform, "GET", "/tasks"))["items"] == []
 
     sold = [sequence for sequence in sequences if sequence.model]

@@ -59,7 +59,8 @@ CREATE FUNCTION orders.refundable_minor(id text) RETURNS numeric LANGUAGE sql ST
   FROM orders.settled_refunds(id)
 $$;
 
--- LineBalance::due_minor is above 0 for a line. The whole amount written off counts against each line.
+-- LineBalance::due_minor is above 0 for a line, or the delivery price of an order that never had a
+-- parcel is left. The whole amount written off counts against each line.
 CREATE FUNCTION orders.has_refund_due(id text) RETURNS boolean LANGUAGE sql STABLE AS $$
   SELECT EXISTS (
     SELECT FROM orders.order_line l, LATERAL (
@@ -67,6 +68,9 @@ CREATE FUNCTION orders.has_refund_due(id text) RETURNS boolean LANGUAGE sql STAB
       FROM orders.refund r JOIN orders.refund_part p USING (refund_id)
       WHERE r.order_id = id AND p.book_id = l.book_id) refunded
     WHERE l.order_id = id AND l.goods_minor - refunded.goods_minor - orders.written_off_minor(id)
-      > (quantity - copies) * ceil(l.goods_minor::numeric / nullif(quantity, 0)))
+      > (quantity - copies) * ceil(l.goods_minor::numeric / nullif(quantity, 0))
+    UNION ALL
+    SELECT FROM orders.orders WHERE order_id = id AND fulfilment = 'canceled'
+      AND NOT EXISTS (SELECT FROM orders.shipment WHERE order_id = id))
     AND orders.refundable_minor(id) > 0
 $$;

@@ -186,11 +186,12 @@ test('a failed refund is a task until it is sent again, assigned or paid outside
   await reviewAmount(page, '5');
   await button(page, 'Refund €5.00').click();
   await fail();
+  await page.getByText('You still owe this amount.').waitFor();
   await button(page, 'Send the refund again').click();
   await fail();
   await sandbox(page, order, 'dashboard_refund', 500);
   await openTask(page, order, 'unmatched_refund', 'Record a refund that was made at the provider');
-  await page.getByText('You still owe this amount.').waitFor();
+  await page.getByText('Record the provider’s refund first.').waitFor();
   await checkLayout(page, 'failed-refund');
   await page.getByRole('button', { name: 'Assign to the refund of' }).click();
   await fail();
@@ -284,6 +285,19 @@ test('after a partial dispute, the owner states what it was about and can ship t
   await button(page, 'Refund €0.00').click();
   await refunds(page).getByText('Returned by the bank').waitFor();
   await button(page, 'Record shipment').waitFor();
+});
+
+test('a canceled order that keeps its delivery price is a task', async (t) => {
+  const { page, order } = await openNewOrder(t, { [HERBAL]: 1 });
+  await button(page, 'Refund').click();
+  await page.getByText('Some books').click();
+  await field(page, 'Okapi Herbal, not shipped').fill('1');
+  await field(page, 'Reason').fill('Missing');
+  await button(page, 'Review refund').click();
+  await button(page, 'Refund €7.50').click();
+  await openTask(page, order, 'refund_due', 'Return the money for canceled or returned books');
+  await page.getByText('Nothing was shipped, but you still have').waitFor();
+  await checkLayout(page, 'refund-due');
 });
 
 test('a lost parcel is voided, its recipient is corrected, and the missing copy is a task', async (t) => {

@@ -222,6 +222,7 @@ class OrderModel:
         """Returns the order's entries under To do."""
         conditions = {"dispute": self.has_open_dispute,
                       "dispute_lost": self.lost and self.status in ("unshipped", "partly_shipped"),
+                      "refund_due": self.status == "canceled" and self.refundable and not self.has_open_dispute,
                       "refund_failed": any(self.owed().values()) and not self.has_open_dispute}
         return {task for task, applies in conditions.items() if applies}
 

@@ -301,9 +301,10 @@ def play_and_compare(platform, sequences, read_provider):
     with concurrent.futures.ThreadPoolExecutor(CONCURRENT_SEQUENCES) as threads:
         list(threads.map(Sequence.play, sequences))
     assert "still owed" not in platform.run("audit", "--wait", TIMEOUT_SECONDS)
-    assert expect(200, admin(platform, "GET", "/tasks"))["items"] == []
 
     sold = [sequence for sequence in sequences if sequence.model]
+    assert {(task["id"], task["task"]) for task in expect(200, admin(platform, "GET", "/tasks"))["items"]} == {
+        (sequence.order.id, task) for sequence in sold if sequence.is_finished for task in sequence.model.tasks()}
     refunds, captures = read_provider()
     assert captures == {sequence.order.id: sequence.model.total for sequence in sold}
     assert collections.Counter(refunds) == {(sequence.order.id, *refund): count for sequence in sold

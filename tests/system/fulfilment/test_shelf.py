@@ -223,6 +223,8 @@ class Shelf:
             expect(200, order.change(f"/orders/{order.id}/withdrawal/close"))
         if purchase.to_ship:
             order.refund(lines=[{"book_id": self.book, "quantity": purchase.to_ship, "restock": True}])
+        if not purchase.has_shipment and order.fulfilment()["delivery_refundable"]["minor"]:
+            order.refund(delivery=True)
         assert purchase.dispute != "lost" or order.fulfilment()["refunded"] == before["refunded"]
 
 

@@ -109,6 +109,12 @@ const RefundsDue = ({ fulfilment }: { fulfilment: Fulfilment }) => !hasOpenDispu
     </p>
   ));
 
+function DeliveryDue({ fulfilment }: { fulfilment: Fulfilment }) {
+  const { status, shipments, delivery_refundable } = fulfilment;
+  return status === 'canceled' && shipments.length === 0 && delivery_refundable.minor > 0 && !hasOpenDispute(fulfilment)
+    && <p className="notice wait">Nothing was shipped, but you still have {money(delivery_refundable)} for the delivery. Refund it too.</p>;
+}
+
 const FORM_BUTTONS = { shipment: 'Record shipment', refund: 'Refund', recipient: 'Change recipient', email: 'Change e-mail address' };
 type FormName = keyof typeof FORM_BUTTONS;
 
@@ -164,6 +170,7 @@ export function OrderFulfilment({ order, reloadOrder }: { order: Order; reloadOr
         <Disputes {...props} />
         <UnshippedAfterLostDispute {...props} />
         <RefundsDue {...props} />
+        <DeliveryDue {...props} />
         <Withdrawals {...props} />
         <UnmatchedRefunds {...props} />
         <Lines {...props} />

@@ -66,12 +66,12 @@ function AmountFields({ fulfilment: { refundable, lines }, unmatched, values, er
 }
 
 function Selection(props: FieldsProps) {
-  const { fulfilment: { refundable }, values, change } = props;
+  const { fulfilment: { refundable }, unmatched, values, change } = props;
   if (values.kind === 'lines') return <LineFields {...props} />;
   if (values.kind === 'amount') return <AmountFields {...props} />;
   return (
     <div>
-      <p>Covers the remaining {money(refundable)}. Shipped books count as returned, and the others will not be shipped.</p>
+      <p>{!unmatched && `Refunds the remaining ${money(refundable)}. `}Shipped books count as returned, and the others will not be shipped.</p>
       <Checkbox checked={values.restockAll} onChange={(restockAll) => change({ restockAll })}>Put the books back in stock</Checkbox>
     </div>
   );

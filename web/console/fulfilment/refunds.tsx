@@ -44,6 +44,7 @@ const owedOf = ({ amount, charged_back }: Refund) => ({ ...amount, minor: amount
 
 function adviceFor(refund: Refund, fulfilment: Fulfilment) {
   if (hasOpenDispute(fulfilment)) return 'Pay nothing until the dispute is decided. If you lose it, the bank returns the money.';
+  if (fulfilment.unmatched_refunds.length > 0) return 'Record the provider’s refund first. It may have paid this one.';
   if (refund.status === 'unknown') return ADVICE.unknown;
   if (refund.failure === 'charge_disputed' && fulfilment.charged_back.minor > 0) {
     return `The provider refuses refunds of this payment. Pay ${money(owedOf(refund))} in another way, such as a bank transfer.`;
@@ -85,11 +86,11 @@ function UnmatchedRefundNotice({ unmatched, ...props }: ActionProps & { unmatche
   const { id, amount } = unmatched;
   const [booking, setBooking] = useState(false);
   const notice = useRef<HTMLDivElement>(null);
-  const fits = (refund: Refund) => refund.actions.includes('assign') && [refund.amount.minor, owedOf(refund).minor].includes(amount.minor);
+  const fits = (refund: Refund) => refund.actions.includes('assign') && refund.amount.minor >= amount.minor;
   const assignments = props.fulfilment.refunds.filter(fits).map((refund) => ({
-    name: `Assign to the refund of ${date(refund.created_at)}`, path: `refunds/${refund.id}/assign`, fields: { provider_refund_id: id }, done: `The refund of ${money(amount)} is assigned.`,
+    name: `Assign to the refund of ${money(refund.amount)} (${date(refund.created_at)})`, path: `refunds/${refund.id}/assign`, fields: { provider_refund_id: id }, done: `The refund of ${money(amount)} is assigned.`,
   }));
-  const book = () => setBooking(assignments.length === 0 || confirm(`The open refund of ${money(amount)} stays owed, so the customer may receive both. Continue?`));
+  const book = () => setBooking(assignments.length === 0 || confirm('If this has paid all or a part of an existing refund, assign it instead. Otherwise the customer may receive both. Continue?'));
   return <>
     <div ref={notice} className="notice wait" tabIndex={-1}>
       <p>The provider lists a refund of {money(amount)} that was not made here.</p>

@@ -138,6 +138,8 @@ TEST_F(OwnerQueries, FailedRefundIsNoTaskWhileADisputeIsOpenOrHasPaidIt) {
   EXPECT_THAT(tasks_if("open"), ElementsAre("dispute"));
   EXPECT_THAT(tasks_if("lost"), IsEmpty());
   EXPECT_THAT(sales(), HasSubstr(",charged_back,"));
+  sql("UPDATE orders.dispute SET amount_minor = 30");
+  EXPECT_THAT(sales(), ::testing::AllOf(HasSubstr(",failed,"), HasSubstr(",0.30\r\n")));
   EXPECT_THAT(tasks_if("won"), ElementsAre("refund_failed"));
   sql("UPDATE orders.refund SET status = 'succeeded'; UPDATE orders.refund_part SET returned = 1");
   EXPECT_THAT(tasks_if("won"), ElementsAre("refund_due"));
@@ -166,10 +168,11 @@ TEST_F(OwnerQueries, ExportHasOneRowPerRateAndNegativeRefunds) {
   const std::string id = completed();
   const std::string refund_id = refund(id, {.lines = {{"bk_1", 1}}});
   const std::string sale = "2026-03-02,10:00:00,sale," + id + ",,,GB,DE,";
-  EXPECT_EQ(sales(),
-            absl::StrCat(sale, "7,28.29,1.98,30.27,EUR,0.00,,\r\n", sale,
-                         "19,11.08,2.11,13.19,EUR,0.00,,\r\n2026-03-10,12:00:00,refund,", id, ",",
-                         refund_id, ",requested,GB,DE,7,-12.53,-0.88,-13.41,EUR,0.00,,\r\n"));
+  EXPECT_EQ(
+      sales(),
+      absl::StrCat(sale, "7,28.29,1.98,30.27,EUR,0.00,,,0.00\r\n", sale,
+                   "19,11.08,2.11,13.19,EUR,0.00,,,0.00\r\n2026-03-10,12:00:00,refund,", id, ",",
+                   refund_id, ",requested,GB,DE,7,-12.53,-0.88,-13.41,EUR,0.00,,,0.00\r\n"));
 }
 
 TEST_F(OwnerQueries, ExportOfFullyRefundedOrdersSumsToZeroPerRate) {

@@ -18,7 +18,7 @@ namespace {
 constexpr char kSalesHeader[] =
     "\xEF\xBB\xBF"
     "date,time,type,order_id,refund_id,refund_status,country,tax_country,tax_rate_percent,net,"
-    "tax,gross,currency,written_off,tax_region,tax_jurisdiction\r\n";
+    "tax,gross,currency,written_off,tax_region,tax_jurisdiction,charged_back\r\n";
 
 // Each sale and refund yields at least one row, so a result below the limit is complete. The two
 // kinds of sales have separate indexes. The updated_at of a completed order is the time of its
@@ -34,7 +34,8 @@ constexpr postgres::Statement kSalesAndRefunds{R"(
       tax_region, tax_jurisdiction, '' AS refund_id, '' AS status, rate,
       coalesce(gross, total_minor)::bigint AS gross, coalesce(tax, 0)::bigint AS tax,
       (SELECT written_off_minor FROM payment.published_resolutions
-       WHERE order_id = sale.order_id AND part.lowest_rate IS NOT FALSE) AS written_off
+       WHERE order_id = sale.order_id AND part.lowest_rate IS NOT FALSE) AS written_off,
+      0 AS charged_back
     FROM ((SELECT * FROM sold WHERE anonymised_at IS NULL ORDER BY at LIMIT $3) UNION ALL
           (SELECT * FROM sold WHERE anonymised_at IS NOT NULL ORDER BY at LIMIT $3)) sale
     LEFT JOIN LATERAL (
@@ -43,7 +44,9 @@ constexpr postgres::Statement kSalesAndRefunds{R"(
         rank() OVER (ORDER BY rate_millipercent) = 1 AS lowest_rate
       FROM orders.order_line WHERE order_id = sale.order_id GROUP BY 1) part ON true
     UNION ALL
-    SELECT r.created_at, o.*, refund_id, status, rate, -gross::bigint, -tax::bigint, NULL
+    SELECT r.created_at, o.*, refund_id, status, rate, -gross::bigint, -tax::bigint, NULL,
+      CASE WHEN lowest_rate AND status <> 'succeeded' THEN (SELECT settled_minor::bigint
+        FROM orders.settled_refunds(r.order_id) s WHERE s.refund_id = r.refund_id) END
     FROM (
       SELECT created_at, order_id, refund_id,
         CASE WHEN orders.is_charged_back(refund) THEN 'charged_back' ELSE status END AS status
@@ -54,12 +57,12 @@ constexpr postgres::Statement kSalesAndRefunds{R"(
       SELECT order_id, currency, tax_country, billing_address, shipping_address, tax_region,
         tax_jurisdiction
       FROM orders.orders WHERE order_id = r.order_id OFFSET 0) o,
-    LATERAL (
+    LATERAL (SELECT *, rank() OVER (ORDER BY rate) = 1 AS lowest_rate FROM (
       SELECT (SELECT rate_millipercent FROM orders.order_line
               WHERE order_id = r.order_id AND book_id = p.book_id) AS rate,
         sum(goods_minor + delivery_minor) AS gross, sum(goods_tax_minor + delivery_tax_minor) AS tax
       FROM orders.refund_part p WHERE refund_id = r.refund_id AND goods_minor + delivery_minor > 0
-      GROUP BY 1) part
+      GROUP BY 1) by_rate) part
   ) entry ORDER BY at, order_id, refund_id, rate LIMIT $3)"};
 
 std::string sales_record(const postgres::Row& row, const std::string& time_zone) {
@@ -90,7 +93,8 @@ std::string sales_record(const postgres::Row& row, const std::string& time_zone)
                                           text("currency"),
                                           amount(row.maybe_int64("written_off").value_or(0)),
                                           text("tax_region"),
-                                          text("tax_jurisdiction")};
+                                          text("tax_jurisdiction"),
+                                          amount(row.maybe_int64("charged_back").value_or(0))};
   return absl::StrJoin(cells, ",") + "\r\n";
 }
 

@@ -229,12 +229,12 @@ RefundPlan separate_settled(Refund refund, int64_t amount_minor) {
   if (amount_minor == 0) return plan;
   if (amount_minor < plan.refund.amount.gross_minor) {
     const std::vector<RefundPart> parts = reduce(plan.refund, amount_minor);
-    plan.settled = Refund{.reason = plan.refund.reason,
-                          .amount = sum_of_parts(parts),
-                          .parts = parts,
-                          .names_book = plan.refund.names_book};
+    plan.rest = Refund{.reason = plan.refund.reason,
+                       .amount = sum_of_parts(parts),
+                       .parts = parts,
+                       .names_book = plan.refund.names_book};
   }
-  Refund& settled = plan.settled ? *plan.settled : plan.refund;
+  Refund& settled = plan.rest ? *plan.rest : plan.refund;
   settled.status = RefundStatus::kFailed;
   settled.failure = "disputed";
   settled.net_of_disputes = false;
@@ -247,25 +247,29 @@ void start_attempt(Refund& refund, const std::string& assigned_refund_id = "") {
   refund.attempts.push_back({"", assigned_refund_id, refund.amount.gross_minor});
 }
 
-// A requested attempt is not sent while the order has an unmatched refund (B4).
-bool is_blocked_or_unpaid(const Refund& refund) {
+// Returns true if the provider is not known to have paid the refund. A requested attempt is not
+// sent while the order has an unmatched refund (B4). An owner may mark a refund as paid outside
+// after paying it in the provider's dashboard.
+bool lacks_provider_refund(const Refund& refund) {
   if (refund.status == RefundStatus::kRequested)
     return refund.attempts.empty() || refund.attempts.back().assigned_refund_id.empty();
-  return refund.status == RefundStatus::kFailed || refund.status == RefundStatus::kUnknown;
+  return refund.status != RefundStatus::kPending && refund.status != RefundStatus::kSucceeded;
 }
 
 // Returns by how much each refund must be reduced so that `amount_minor` can be booked: first by
-// what is owed, and only then by what lost disputes have paid.
-std::vector<int64_t> reductions_for(const Record& record, const Balance& balance,
-                                    int64_t amount_minor) {
+// what is owed, and only then by what was paid outside or by lost disputes.
+std::vector<int64_t> reductions_for(const Record& record, int64_t amount_minor) {
+  const Balance balance = balance_of(record);
   std::vector<int64_t> reductions(record.refunds.size());
   for (const bool owed : {true, false}) {
     const int64_t free_minor = owed ? balance.refundable.gross_minor : balance.unrefunded_minor;
     for (size_t i = 0; i < reductions.size() && amount_minor > free_minor; ++i) {
       const Refund& refund = record.refunds[i];
-      // The provider may still pay an `unknown` refund, so it must not get a new attempt here (B3).
-      if (!is_blocked_or_unpaid(refund) || refund.status == RefundStatus::kUnknown) continue;
-      const int64_t paid_minor = balance.settled_minor[i];
+      // The provider may still pay all of an `unknown` refund (B3).
+      if (!lacks_provider_refund(refund) || refund.status == RefundStatus::kUnknown) continue;
+      const int64_t paid_minor = refund.status == RefundStatus::kPaidOutside
+                                     ? refund.amount.gross_minor
+                                     : balance.settled_minor[i];
       const int64_t taken_minor = std::min(
           amount_minor - free_minor, owed ? refund.amount.gross_minor - paid_minor : paid_minor);
       reductions[i] += taken_minor;
@@ -277,8 +281,7 @@ std::vector<int64_t> reductions_for(const Record& record, const Balance& balance
 
 // Applies reductions_for() to `record`, and returns the refunds that changed.
 std::vector<Refund> reduce_unpaid_refunds(Record& record, int64_t amount_minor) {
-  const Balance balance = balance_of(record);
-  const std::vector<int64_t> reductions = reductions_for(record, balance, amount_minor);
+  const std::vector<int64_t> reductions = reductions_for(record, amount_minor);
   std::vector<Refund> reduced;
   for (size_t i = 0; i < reductions.size(); ++i) {
     if (reductions[i] == 0) continue;
@@ -287,7 +290,7 @@ std::vector<Refund> reduce_unpaid_refunds(Record& record, int64_t amount_minor) 
     if (refund.amount.gross_minor == 0) {
       refund.status = RefundStatus::kPaidOutside;
       refund.failure.clear();
-    } else if (balance.settled_minor[i] == 0) {
+    } else if (refund.status == RefundStatus::kRequested) {
       start_attempt(refund);
     }
     reduced.push_back(refund);
@@ -315,19 +318,25 @@ Planned<RefundPlan> plan_booking(Record record, const RefundRequest& request) {
   return plan;
 }
 
-// The provider's refund must have paid the whole refund, or all that lost disputes have not paid.
+// If the provider's refund has paid only a part, the rest becomes a refund of its own.
 Planned<RefundPlan> plan_assignment(const Record& record, const Refund& refund,
                                     const std::string& provider_refund_id) {
-  if (!is_blocked_or_unpaid(refund))
-    return refused("This refund already has a refund at the provider, or was paid outside.");
+  if (!lacks_provider_refund(refund))
+    return refused("This refund already has a refund at the provider.");
   const auto unmatched = find_unmatched(record, provider_refund_id);
   if (const auto* rejection = std::get_if<Rejection>(&unmatched)) return *rejection;
-  const int64_t missing_minor = refund.amount.gross_minor - std::get<int64_t>(unmatched);
-  if (missing_minor != 0 && missing_minor != settled_minor(record, refund))
+  const int64_t rest_minor = refund.amount.gross_minor - std::get<int64_t>(unmatched);
+  const int64_t paid_minor = settled_minor(record, refund);
+  // A failed rest could be sent at once, while the provider may still pay an `unknown` refund (B3).
+  if (rest_minor < 0 || (rest_minor > paid_minor && refund.status == RefundStatus::kUnknown))
     return amount_differs(record, std::get<int64_t>(unmatched));
-  RefundPlan plan = separate_settled(refund, missing_minor);
+  RefundPlan plan = separate_settled(refund, rest_minor);
+  if (plan.rest && rest_minor > paid_minor) {
+    plan.rest->failure = refund.failure;
+    plan.rest->net_of_disputes = refund.net_of_disputes;
+    if (refund.status == RefundStatus::kPaidOutside) plan.rest->status = refund.status;
+  }
   start_attempt(plan.refund, provider_refund_id);
-  plan.refund.net_of_disputes |= missing_minor > 0;
   return plan;
 }
 
@@ -475,6 +484,9 @@ Planned<RefundPlan> plan_refund_action(const Record& record, const Refund& refun
   if (retries && balance.dispute_open) return disputed(balance);
   if (is_charged_back(record, refund))
     return refused("A lost dispute has returned this money. Nothing of this refund is owed.");
+  if (!retries && !record.unmatched_refunds.empty())
+    return refused(
+        "The provider lists a refund that may have paid this one. Assign or book it first.");
   if (retries && refund.attempts.size() >= kAttemptsPerRefundMax)
     return refused("This refund has had too many attempts. Pay it outside the provider.");
   if (auto rejection = check_unpaid(refund, action, now_ms)) return *rejection;

@@ -106,11 +106,12 @@ struct RefundPlan {
   // A new refund has one attempt. It has none if its amount is 0 (kSucceeded), or if lost disputes
   // have paid all of it (kFailed).
   Refund refund;
-  // If lost disputes have paid only a part, that part is this new, failed refund. An attempt thus
-  // always has its refund's amount, and a reversed dispute leaves a refund that can be retried.
-  std::optional<Refund> settled = {};
+  // A new refund without an attempt for the part that lost disputes have paid, or that an assigned
+  // refund has not paid. An attempt thus always has its refund's amount, and a reversed dispute
+  // leaves a failed refund that can be retried.
+  std::optional<Refund> rest = {};
   // An unmatched refund that exceeds what is refundable has paid a part of what the shop owes.
-  // These are the unpaid refunds from which its booking takes the excess, as they are afterwards.
+  // These are the refunds from which its booking takes the excess, as they are afterwards.
   std::vector<Refund> reduced = {};
 };
 Planned<RefundPlan> plan_refund(const Record& record, const RefundRequest& request);

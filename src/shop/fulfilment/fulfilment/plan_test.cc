@@ -40,7 +40,7 @@ Part store(Record& record, const Planned<RefundPlan>& planned) {
   const RefundPlan& plan = std::get<RefundPlan>(planned);
   std::vector<Refund> refunds = plan.reduced;
   refunds.push_back(plan.refund);
-  if (plan.settled) refunds.push_back(*plan.settled);
+  if (plan.rest) refunds.push_back(*plan.rest);
   for (Refund& refund : refunds) {
     if (refund.id.empty()) {
       refund.id = std::to_string(record.refunds.size());
@@ -207,7 +207,7 @@ TEST(LostDispute, SettlesAFailedRefundSoThatOnlyTheRestIsPaid) {
     const Part amount = take(record, {.amount_minor = 4000});
     record.refunds[0].status = RefundStatus::kFailed;
     record.disputes = {lost(1000)};
-    record.unmatched_refunds = {{"re_1", 3000}};
+    if (kind == Kind::kAssign) record.unmatched_refunds = {{"re_1", 3000}};
     EXPECT_EQ(
         store(record, plan_refund_action(record, record.refunds[0], {kind, "re_1"}, 0)).gross_minor,
         3000);
@@ -278,17 +278,46 @@ TEST(PlanRefundAction, RetryAndPaidOutsideNeedFailureOrADayAndAFreshList) {
   }
 }
 
-TEST(PlanRefundAction, AssignedRefundMustBeUnmatchedAndOfEqualAmount) {
+TEST(PlanRefundAction, AssignedRefundMustBeUnmatchedAndNotLarger) {
   Record record = priced({{1000, 1}});
   take(record, {.all = true});
-  record.unmatched_refunds = {{"re_small", 400}, {"re_equal", 1000}};
+  record.unmatched_refunds = {{"re_large", 1001}, {"re_equal", 1000}};
   const auto assign = [&](const char* id) {
     return plan_refund_action(record, record.refunds[0], {Kind::kAssign, id}, 0);
   };
-  EXPECT_EQ(verdict(assign("re_small")), "/provider_refund_id");
+  EXPECT_EQ(verdict(assign("re_large")), "/provider_refund_id");
   EXPECT_EQ(verdict(assign("re_other")), "/provider_refund_id");
   EXPECT_EQ(std::get<RefundPlan>(assign("re_equal")).refund.attempts.at(1).assigned_refund_id,
             "re_equal");
+}
+
+TEST(PlanRefundAction, AssignedPartLeavesOnlyTheRestOwed) {
+  for (const auto& [status, rest_minor] : {std::pair{RefundStatus::kFailed, 600},
+                                           {RefundStatus::kRequested, 600},
+                                           {RefundStatus::kPaidOutside, 0}}) {
+    Record record = priced({{1000, 1}, {9000, 1}});
+    take(record, copies("0"));
+    record.refunds[0].status = status;
+    record.unmatched_refunds = {{"re_1", 400}};
+    EXPECT_EQ(verdict(plan_refund_action(record, record.refunds[0], {Kind::kPaidOutside}, 0)),
+              "action_refused");
+    store(record, plan_refund_action(record, record.refunds[0], {Kind::kAssign, "re_1"}, 0));
+    EXPECT_EQ(record.refunds[0].attempts.back().amount_minor, 400);
+    EXPECT_EQ(owed_minor(record), rest_minor);
+    EXPECT_EQ(balance_of(record).refundable.gross_minor, 9000);
+  }
+}
+
+TEST(PlanRefund, BookingReducesARefundThatFailedOrWasPaidOutsideWithoutSendingIt) {
+  for (const auto status : {RefundStatus::kFailed, RefundStatus::kPaidOutside}) {
+    Record record = priced({{1000, 1}});
+    take(record, {.all = true});
+    record.refunds[0].status = status;
+    record.unmatched_refunds = {{"re_1", 400}};
+    take(record, {.amount_minor = 400, .provider_refund_id = "re_1"});
+    EXPECT_EQ(record.refunds[0].status, status);
+    EXPECT_EQ(record.refunds[0].amount.gross_minor, 600);
+  }
 }
 
 TEST(CompareWithProvider, RefundFollowsOnlyItsNewestAttemptAndOnlyForward) {

@@ -74,7 +74,7 @@ struct Refund {
   base::WallMs status_changed_at_ms = 0;
   std::string failure;  // A reason code. Empty unless kFailed.
   std::vector<RefundPart> parts;
-  std::vector<RefundAttempt> attempts;  // Empty if the amount is 0 or a lost dispute has paid it.
+  std::vector<RefundAttempt> attempts;  // Empty if the amount is 0 or nothing was ever to be sent.
   bool names_book = false;              // An amount for the book of its only part.
   // The amount is owed, or was paid, in addition to the lost disputes (B5).
   bool net_of_disputes = false;

@@ -266,9 +266,9 @@ std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
   change.id = plan.refund.id;
   adjust_stock(change, plan.refund);
   change.record_refund("created", plan.refund);
-  if (plan.settled) {
-    insert_refund(change, *plan.settled, {}, plan.refund.id, clock);
-    change.record_refund("created", *plan.settled);
+  if (plan.rest) {
+    insert_refund(change, *plan.rest, {}, plan.refund.id, clock);
+    change.record_refund("created", *plan.rest);
   }
   // The shop cannot tell which books a withdrawal covers, so the owner closes a partial one.
   const Balance left = balance_of(change.order);
@@ -303,7 +303,7 @@ void store_changed_refund(Change& change, RefundPlan plan, const base::Clock& cl
   if (refund.status == RefundStatus::kPaidOutside && refund.status != stored.status)
     change.record_refund("paid_outside", refund);
   stored = refund;
-  if (plan.settled) insert_refund(change, *plan.settled, {}, refund.id, clock);
+  if (plan.rest) insert_refund(change, *plan.rest, {}, refund.id, clock);
 }
 
 absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const RequestKey& key,

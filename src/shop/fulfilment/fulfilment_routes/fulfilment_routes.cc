@@ -331,8 +331,8 @@ api::Result preview_refund(api::Call& call, const fulfilment::Target& target,
     return rejection_problem(*rejection);
   const auto& plan = std::get<fulfilment::RefundPlan>(planned);
   const shop::Part amount = plan.refund.attempts.empty() ? shop::Part() : plan.refund.amount;
-  const int64_t charged_back_minor = plan.settled
-                                         ? plan.settled->amount.gross_minor
+  const int64_t charged_back_minor = plan.rest
+                                         ? plan.rest->amount.gross_minor
                                          : plan.refund.amount.gross_minor - amount.gross_minor;
   return http::json_response(
       200, json::Object{{"amount", fulfilment::money_json(record, amount.gross_minor)},
@@ -463,7 +463,9 @@ constexpr api::Route kAssignRefund{
     .path = "/admin/v1/refunds/{id}/assign",
     .id = "assignRefund",
     .summary = "Assign an unmatched refund",
-    .description = "Records that one of the order's unmatched refunds has paid this refund.",
+    .description =
+        "Records that one of the order's unmatched refunds has paid this refund. If it has paid "
+        "only a part, the rest becomes a new refund that is still owed.",
     .scope = operators::kOrders,
     .audit = "refund.assign",
     .parameters = {{"id", "string"}},

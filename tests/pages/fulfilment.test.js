@@ -288,7 +288,9 @@ test('after a partial dispute, the owner states what it was about and can ship t
 });
 
 test('a canceled order that keeps its delivery price is a task', async (t) => {
-  const { page, order } = await openNewOrder(t, { [HERBAL]: 1 });
+  const page = await signInWithBooks(t);
+  const order = await placeOrder(page, { [HERBAL]: 1 }, { shipping_class: 'express' });
+  await page.goto(`/console/orders/${order.id}`);
   await button(page, 'Refund').click();
   await page.getByText('Some books').click();
   await field(page, 'Okapi Herbal, not shipped').fill('1');

@@ -92,7 +92,7 @@ function UnshippedAfterLostDispute(props: ActionProps) {
   if (charged_back.minor === 0 || !hasCopiesToShip(props.fulfilment) || hasOpenDispute(props.fulfilment)) return null;
   if (refundable.minor > 0) {
     const advice = canShip(props.fulfilment) ? 'Ship the remaining books, or refund them.' : 'The remaining books cannot be shipped, so refund them.';
-    return <p className="notice wait">You still have {money(refundable)} of this payment. {advice}</p>;
+    return <div className="notice wait">You still have {money(refundable)} of this payment. {advice}</div>;
   }
   const unshipped = lines.filter(({ to_ship }) => to_ship > 0).map(({ book_id, to_ship }) => ({ book_id, quantity: to_ship, restock: true }));
   const end = {
@@ -104,15 +104,15 @@ function UnshippedAfterLostDispute(props: ActionProps) {
 
 const RefundsDue = ({ fulfilment }: { fulfilment: Fulfilment }) => !hasOpenDispute(fulfilment)
   && fulfilment.lines.filter(({ refund_due }) => refund_due.minor > 0).map(({ book_id, title, refund_due }) => (
-    <p key={book_id} className="notice wait">
+    <div key={book_id} className="notice wait">
       You still have {money(refund_due)} for canceled or returned copies of <bdi>{title}</bdi>. Refund this amount for that book.
-    </p>
+    </div>
   ));
 
 function DeliveryDue({ fulfilment }: { fulfilment: Fulfilment }) {
   const { status, shipments, delivery_refundable } = fulfilment;
   return status === 'canceled' && shipments.length === 0 && delivery_refundable.minor > 0 && !hasOpenDispute(fulfilment)
-    && <p className="notice wait">Nothing was shipped, but you still have {money(delivery_refundable)} for the delivery. Refund it too.</p>;
+    && <div className="notice wait">Nothing was shipped, but you still have {money(delivery_refundable)} for the delivery. Refund it too.</div>;
 }
 
 const FORM_BUTTONS = { shipment: 'Record shipment', refund: 'Refund', recipient: 'Change recipient', email: 'Change e-mail address' };

@@ -4,7 +4,14 @@
 ALTER TABLE orders.refund
   ADD COLUMN names_book boolean NOT NULL DEFAULT false,  -- an amount for the book of its only part
   -- The amount is owed, or was paid, in addition to the lost disputes.
-  ADD COLUMN net_of_disputes boolean NOT NULL DEFAULT false;
+  ADD COLUMN net_of_disputes boolean NOT NULL DEFAULT false,
+  ADD COLUMN settled_minor bigint NOT NULL DEFAULT 0;  -- the result of settled_refunds()
+
+-- The orders for which has_refund_due() is true. A row is deleted when the money is refunded.
+CREATE TABLE orders.refund_due (
+  order_id text PRIMARY KEY REFERENCES orders.orders,
+  since    timestamptz NOT NULL DEFAULT now()
+);
 
 -- Until now, a refund that a lost dispute had paid was marked as paid outside. One that was marked
 -- before the loss was really paid. The change feed has the time of a recent loss.
@@ -48,9 +55,7 @@ $$;
 
 -- fulfilment::is_charged_back()
 CREATE FUNCTION orders.is_charged_back(refund orders.refund) RETURNS boolean LANGUAGE sql STABLE AS $$
-  SELECT refund.status IN ('failed', 'unknown') AND EXISTS (
-    SELECT FROM orders.settled_refunds(refund.order_id) s
-    WHERE s.refund_id = refund.refund_id AND s.settled_minor = refund.amount_minor)
+  SELECT refund.status IN ('failed', 'unknown') AND refund.settled_minor = refund.amount_minor
 $$;
 
 -- Balance::refundable
@@ -74,3 +79,29 @@ CREATE FUNCTION orders.has_refund_due(id text) RETURNS boolean LANGUAGE sql STAB
       AND NOT EXISTS (SELECT FROM orders.shipment WHERE order_id = id))
     AND orders.refundable_minor(id) > 0
 $$;
+
+-- Stores the results, so that the cost of a list does not grow with the number of past disputes.
+CREATE FUNCTION orders.store_balance(id text) RETURNS void LANGUAGE sql AS $$
+  UPDATE orders.refund r SET settled_minor = coalesce(
+    (SELECT s.settled_minor FROM orders.settled_refunds(id) s WHERE s.refund_id = r.refund_id), 0)
+  WHERE order_id = id AND (settled_minor > 0 OR orders.charged_back_minor(id) > 0);
+  DELETE FROM orders.refund_due WHERE order_id = id AND NOT orders.has_refund_due(order_id);
+  INSERT INTO orders.refund_due SELECT id WHERE orders.has_refund_due(id) ON CONFLICT DO NOTHING;
+$$;
+
+CREATE FUNCTION orders.track_balance() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF NEW.fulfilment = 'canceled' OR EXISTS (SELECT FROM orders.dispute WHERE order_id = NEW.order_id) THEN
+    PERFORM orders.store_balance(NEW.order_id);
+  END IF;
+  RETURN NULL;
+END
+$$;
+-- Every command writes this column after its other rows, also in earlier versions.
+CREATE TRIGGER track_balance AFTER UPDATE OF fulfilment ON orders.orders FOR EACH ROW
+  EXECUTE FUNCTION orders.track_balance();
+
+SELECT count(orders.store_balance(order_id)) FROM (
+  SELECT order_id FROM orders.dispute
+  UNION SELECT order_id FROM orders.orders JOIN orders.refund USING (order_id) WHERE fulfilment = 'canceled'
+  GROUP BY order_id, total_minor HAVING sum(amount_minor) < total_minor) affected;

@@ -36,8 +36,7 @@ constexpr postgres::Statement kTaskCounts{R"(
     (SELECT count(*) FROM (SELECT FROM orders.orders WHERE state = 'needs_attention'
      ORDER BY state, order_id LIMIT $1) o) AS needs_attention)"};
 
-// No payment is advised while a dispute is open (docs/protocol.md B5). Only the newest $2 canceled
-// orders are searched for a delivery price that was kept.
+// No payment is advised while a dispute is open (docs/protocol.md B5).
 constexpr postgres::Statement kTasks{R"(
   SELECT order_id, kind, since FROM (
     SELECT order_id, kind, min(since) AS since,
@@ -46,15 +45,7 @@ constexpr postgres::Statement kTasks{R"(
       SELECT order_id, 'withdrawal', declared_at FROM orders.withdrawal WHERE closed_at IS NULL
       UNION ALL SELECT order_id, 'refund_' || status, status_changed_at FROM orders.refund
         WHERE status IN ('failed', 'unknown') AND NOT orders.is_charged_back(refund)
-      UNION ALL SELECT order_id, 'refund_due', opened_at FROM orders.dispute
-        WHERE orders.has_refund_due(order_id)
-      UNION ALL SELECT order_id, 'refund_due', refunded_at FROM (
-          SELECT order_id, total_minor FROM orders.orders
-          WHERE state = 'completed' AND fulfilment = 'canceled'
-          ORDER BY fulfilment DESC, order_id DESC LIMIT $2) o, LATERAL (
-          SELECT max(created_at) AS refunded_at, sum(amount_minor) AS refunded_minor
-          FROM orders.refund WHERE order_id = o.order_id) r
-        WHERE CASE WHEN refunded_minor < total_minor THEN orders.has_refund_due(order_id) END
+      UNION ALL SELECT order_id, 'refund_due', since FROM orders.refund_due
       UNION ALL SELECT order_id, 'unmatched_refund', found_at FROM orders.unmatched_refund
       UNION ALL SELECT order_id, 'dispute', opened_at FROM orders.dispute
         WHERE status IN ('open', 'inquiry')
@@ -102,8 +93,7 @@ absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
 
 absl::StatusOr<Tasks> read_tasks(postgres::Pool& pool, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto counts, pool.query(kTaskCounts, {kTaskCountMax}, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kTasks, {kTasksPerKindMax, kTaskCountMax}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kTasks, {kTasksPerKindMax}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(Tasks tasks, postgres::one<Tasks>(counts));
   BOOKSTORE_ASSIGN_OR_RETURN(tasks.shortfalls, postgres::all<Shortfall>(pool.query(
                                                    kShortfalls, {kTasksPerKindMax}, deadline)));

@@ -130,6 +130,7 @@ TEST_F(OwnerQueries, FailedRefundIsNoTaskWhileADisputeIsOpenOrHasPaidIt) {
       "INSERT INTO orders.dispute SELECT order_id, 'dp', 'open', '', 100 FROM orders.refund");
   const auto tasks_if = [&](const std::string& status) {
     sql("UPDATE orders.dispute SET status = '" + status + "'");
+    sql("SELECT orders.store_balance(order_id) FROM orders.dispute");
     Ids kinds;
     const Tasks tasks = read_tasks(pool_, deadline()).value();
     for (const Tasks::Task& task : tasks.orders) kinds.push_back(task.kind);
@@ -139,6 +140,7 @@ TEST_F(OwnerQueries, FailedRefundIsNoTaskWhileADisputeIsOpenOrHasPaidIt) {
   EXPECT_THAT(tasks_if("lost"), IsEmpty());
   EXPECT_THAT(sales(), HasSubstr(",charged_back,"));
   sql("UPDATE orders.dispute SET amount_minor = 30");
+  EXPECT_THAT(tasks_if("lost"), ElementsAre("refund_failed"));
   EXPECT_THAT(sales(), ::testing::AllOf(HasSubstr(",failed,"), HasSubstr(",0.30\r\n")));
   EXPECT_THAT(tasks_if("won"), ElementsAre("refund_failed"));
   sql("UPDATE orders.refund SET status = 'succeeded'; UPDATE orders.refund_part SET returned = 1");

@@ -45,10 +45,9 @@ constexpr postgres::Statement kSalesAndRefunds{R"(
       FROM orders.order_line WHERE order_id = sale.order_id GROUP BY 1) part ON true
     UNION ALL
     SELECT r.created_at, o.*, refund_id, status, rate, -gross::bigint, -tax::bigint, NULL,
-      CASE WHEN lowest_rate AND status <> 'succeeded' THEN (SELECT settled_minor::bigint
-        FROM orders.settled_refunds(r.order_id) s WHERE s.refund_id = r.refund_id) END
+      CASE WHEN lowest_rate THEN settled_minor END
     FROM (
-      SELECT created_at, order_id, refund_id,
+      SELECT created_at, order_id, refund_id, settled_minor,
         CASE WHEN orders.is_charged_back(refund) THEN 'charged_back' ELSE status END AS status
       FROM orders.refund WHERE amount_minor > 0 AND NOT orders.is_hidden(order_id)
         AND created_at >= to_timestamp($1 / 1000.0) AND created_at < to_timestamp($2 / 1000.0)

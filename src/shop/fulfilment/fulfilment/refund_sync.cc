@@ -51,8 +51,7 @@ constexpr Statement kStoreDispute{
 // No refund was decided in view of a new loss, so the loss settles any that is or becomes unpaid.
 // It settles none that was paid outside before it.
 constexpr Statement kPrepareRefundsForLoss{R"(
-  UPDATE orders.refund SET net_of_disputes = status = 'paid_outside' AND refund_id NOT IN (
-    SELECT refund_id FROM orders.settled_refunds($1) WHERE settled_minor > 0)
+  UPDATE orders.refund SET net_of_disputes = (status = 'paid_outside' AND settled_minor = 0)
   WHERE order_id = $1)"};
 constexpr Statement kMarkLabelled{
     "UPDATE orders.dispute SET label_pending = false "

@@ -254,7 +254,7 @@ TEST_F(FulfilmentStore, RefundMarkedAsPaidOutsideForALostDisputeCountsOnce) {
 }
 
 TEST_F(FulfilmentStore, MoneyForCopiesThatWereRefundedWithoutItIsDue) {
-  const auto is_due = [&] { return joined("SELECT orders.has_refund_due('" + id_.value + "')"); };
+  const auto is_due = [&] { return joined("SELECT EXISTS (TABLE orders.refund_due)"); };
   refund_now({.lines = {{"bk_0002", 1}}});
   EXPECT_EQ(is_due(), "f");
   sql("UPDATE orders.refund SET amount_minor = 0, status = 'succeeded';"

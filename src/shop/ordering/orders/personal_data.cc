@@ -36,10 +36,11 @@ constexpr char kHasOpenClaim[] = R"(
     WHERE r.order_id = o.order_id AND r.status || '' NOT IN ('succeeded', 'paid_outside')
       AND NOT orders.is_charged_back(r)
     UNION ALL
+    SELECT FROM orders.refund_due due WHERE due.order_id = o.order_id AND NOT o.hidden
+    UNION ALL
     SELECT FROM orders.withdrawal w WHERE w.order_id = o.order_id AND num_nulls(w.closed_at) = 1
     UNION ALL
-    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id
-      AND (d.status || '' IN ('open', 'inquiry') OR orders.has_refund_due(d.order_id))))";
+    SELECT FROM orders.dispute d WHERE d.order_id = o.order_id AND d.status || '' IN ('open', 'inquiry')))";
 
 // Ends the next four statements. Each starts with the predicate of a partial index.
 constexpr char kAndIsDue[] = R"(

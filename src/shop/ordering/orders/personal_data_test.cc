@@ -43,7 +43,7 @@ const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "orders.instances orders.key_hash orders.order_id orders.policies orders.policy_reason "
     "orders.reason orders.reviewed_by orders.shipping_class orders.state "
     "orders.seller orders.tax_country orders.tax_jurisdiction orders.tax_region "
-    "retention_period.rule "
+    "retention_period.rule refund_due.order_id "
     "change.change_id change.data change.order_id change.type destination.last_error "
     "destination.sealed_secret destination.types destination.url message.body message.kind "
     "message.last_error message.order_id message.reference message.status "
@@ -212,8 +212,9 @@ TEST_F(PersonalData, OwedParcelAndOpenClaimsBlockErasureAndRetention) {
       {"UPDATE orders.orders SET fulfilment = 'partly_shipped'",
        "UPDATE orders.dispute SET status = 'lost', amount_minor = 2599"},
       {"UPDATE orders.dispute SET amount_minor = 100",
-       "UPDATE orders.dispute SET amount_minor = 2599; UPDATE orders.refund SET status = "
-       "'failed'"}};
+       "UPDATE orders.dispute SET amount_minor = 2599;"
+       "UPDATE orders.refund SET status = 'failed';"
+       "SELECT orders.store_balance(order_id) FROM orders.dispute"}};
   for (const auto& [open, settle] : opened_and_settled) {
     sql(open);
     EXPECT_THAT(erase("ada@example.org").unfinished, testing::ElementsAre(order.order_id.value))

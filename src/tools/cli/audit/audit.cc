@@ -253,8 +253,8 @@ constexpr Statement kCounts{
     "FROM pg_temp.provider_ledger GROUP BY kind, outcome "
     "UNION ALL SELECT 'provider refund ' || outcome, count(*) "
     "FROM pg_temp.provider_refunds GROUP BY outcome "
-    "UNION ALL SELECT 'refunds ' || CASE WHEN status IN ('failed', 'unknown') AND ("
-    " SELECT orders.is_charged_back(r) FROM orders.refund r WHERE r.refund_id = refund.refund_id)"
+    "UNION ALL SELECT 'refunds ' ||"
+    " CASE WHEN status IN ('failed', 'unknown') AND settled_minor = amount_minor"
     " THEN 'charged_back' ELSE status END, count(*) FROM pg_temp.refund GROUP BY 1 "
     "UNION ALL SELECT 'copies free', coalesce(sum(greatest(free, 0)), 0) "
     "FROM inventory.published_stock"};

@@ -89,7 +89,9 @@ CREATE FUNCTION orders.store_balance(id text) RETURNS void LANGUAGE sql AS $$
   INSERT INTO orders.refund_due SELECT id WHERE orders.has_refund_due(id) ON CONFLICT DO NOTHING;
 $$;
 
-CREATE FUNCTION orders.track_balance() RETURNS trigger LANGUAGE plpgsql AS $$
+-- SECURITY DEFINER, because running services get the new privileges only after the migration.
+CREATE FUNCTION orders.track_balance() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   IF NEW.fulfilment = 'canceled' OR EXISTS (SELECT FROM orders.dispute WHERE order_id = NEW.order_id) THEN
     PERFORM orders.store_balance(NEW.order_id);

@@ -235,6 +235,20 @@ TEST_F(FulfilmentStore, RefundAfterALostDisputeIsSettledOnlyByALaterOne) {
   EXPECT_EQ(failed_refunds(), 0);
 }
 
+// The previous version's services run between a migration and the new privileges.
+TEST_F(FulfilmentStore, BalanceIsStoredWithoutPrivilegesOnItsTables) {
+  sql(R"(
+    CREATE ROLE previous_version;
+    GRANT USAGE ON SCHEMA orders TO previous_version;
+    GRANT SELECT, UPDATE ON orders.orders TO previous_version;
+    SET LOCAL ROLE previous_version;
+    UPDATE orders.orders SET fulfilment = 'canceled';
+    RESET ROLE;
+    DROP OWNED BY previous_version;
+    DROP ROLE previous_version)");
+  EXPECT_EQ(joined("SELECT order_id FROM orders.refund_due"), id_.value);
+}
+
 // The next three tests write rows as earlier versions did.
 TEST_F(FulfilmentStore, RefundPaidOutsideBeforeALostDisputeCountsBesideIt) {
   refund_now({.amount_minor = 400});

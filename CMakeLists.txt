@@ -19,10 +19,8 @@ add_modules(lib base i18n json causality resilience raft crypto telemetry termin
   embedding http otlp postgres)
 add_modules(common ids money crash keys checkers failure_policy validation contracts rpc operators participant backup_state
   process configuration api)
-add_modules(shop/catalogue catalogue covers)
-add_modules(shop/ordering shop shop/settings orders cluster_record executor_client checkout)
-add_modules(shop/fulfilment fulfilment documents going_live outbox)
-add_modules(shop catalogue/catalogue_routes ordering/ordering_routes fulfilment/fulfilment_routes)
+add_modules(shop catalogue covers selling selling/settings orders cluster_record executor_client checkout fulfilment
+  documents going_live outbox catalogue/routes orders/routes fulfilment/routes)
 add_modules(services transaction_verification fraud_detection suggestions inventory payment payment/stripe
   order_executor orchestrator)
 add_modules(tools platform cli)

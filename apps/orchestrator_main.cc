@@ -17,7 +17,7 @@
 #include "orchestrator/health/cluster_monitor.h"
 #include "orchestrator/health/platform_key_check.h"
 #include "orchestrator/static_files.h"
-#include "ordering_routes/settings_watch.h"
+#include "orders/routes/settings_watch.h"
 #include "outbox/relay.h"
 #include "postgres/health_probe.h"
 #include "process/database_options.h"

@@ -13,7 +13,7 @@ define_property(GLOBAL PROPERTY bookstore_libraries)
 set(BOOKSTORE_GROUP_ORDER src/lib src/common src/shop src/services src/tools)
 
 # Each of these folders is an include root: src/lib/raft/node.h is included as "raft/node.h".
-set(BOOKSTORE_SOURCE_GROUPS lib common shop/catalogue shop/ordering shop/fulfilment services tools)
+set(BOOKSTORE_SOURCE_GROUPS lib common shop services tools)
 list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${CMAKE_SOURCE_DIR}/src/"
      OUTPUT_VARIABLE BOOKSTORE_INCLUDE_ROOTS)
 

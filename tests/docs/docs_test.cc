@@ -96,7 +96,7 @@ TEST(Docs, ReferencedFilesExist) {
   }
 }
 
-// Checks references of the form "`src/shop/ordering/orders/state.cc`: `is_legal_transition(`".
+// Checks references of the form "`src/shop/orders/state.cc`: `is_legal_transition(`".
 TEST(Docs, QuotedCodeExistsInItsFile) {
   const std::regex quote_pattern("`(src/[a-z0-9_/.]+)`: `([^`]+)`");
   size_t quotes = 0;

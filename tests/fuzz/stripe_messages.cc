@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "expect.h"
-#include "ordering_routes/stripe_event.h"
+#include "orders/routes/stripe_event.h"
 #include "payment/stripe/requests.h"
 #include "payment/stripe/responses.h"
 

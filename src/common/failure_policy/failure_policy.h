@@ -80,7 +80,7 @@ class ActivePolicy {
   std::string load_error() const;
 
   // Overrides the breaker mode of the policy file until clear_override() is called (see
-  // src/shop/ordering/orders/forced_breakers.h). Mode::kAutomatic clears the override.
+  // src/shop/orders/forced_breakers.h). Mode::kAutomatic clears the override.
   void set_override(const Target& target, Mode mode);
   void clear_override(const Target& target);
   std::map<Target, Mode> overrides() const;

@@ -28,8 +28,8 @@ bookstore_library(NAME orchestrator LAYER 7
 
 # The tests of the features' routes need a complete orchestrator. They share these two binaries, so
 # that its headers are not compiled once per feature.
-foreach(feature IN ITEMS catalogue ordering fulfilment)
-  set(${feature} ../../shop/${feature}/${feature}_routes)
+foreach(feature IN ITEMS catalogue orders fulfilment)
+  set(${feature} ../../shop/${feature}/routes)
 endforeach()
 
 bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
@@ -39,7 +39,7 @@ bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
        gateway/route_access_test.cc
        health/dependency_probes_test.cc
        ${catalogue}/recommendation_routes_test.cc ${catalogue}/stale_cache_test.cc
-       ${ordering}/settings_watch_test.cc ${ordering}/shop_routes_test.cc ${ordering}/stripe_webhook_test.cc
+       ${orders}/settings_watch_test.cc ${orders}/shop_routes_test.cc ${orders}/stripe_webhook_test.cc
        ../../common/api/request_headers_test.cc)
 
 # These tests need PostgreSQL.
@@ -53,7 +53,7 @@ bookstore_test(NAME orchestrator_api_test LABELS fast database TIMEOUT 300
        ${catalogue}/exclusion_routes_test.cc ${catalogue}/import_routes_test.cc ${catalogue}/storefront_test.cc
        ${fulfilment}/fulfilment_routes_test.cc ${fulfilment}/outbox_routes_test.cc ${fulfilment}/packing_routes_test.cc
        ${fulfilment}/paid_order_routes_test.cc ${fulfilment}/sandbox_route_test.cc
-       ${ordering}/checkout_routes_test.cc ${ordering}/customer_routes_test.cc ${ordering}/order_link_test.cc
-       ${ordering}/order_routes_test.cc ${ordering}/order_sse_test.cc ${ordering}/payment_route_test.cc
-       ${ordering}/personal_data_routes_test.cc ${ordering}/retention_worker_test.cc ${ordering}/subscriptions_test.cc
-       ${ordering}/timeline_routes_test.cc ${ordering}/voucher_routes_test.cc)
+       ${orders}/checkout_routes_test.cc ${orders}/customer_routes_test.cc ${orders}/order_link_test.cc
+       ${orders}/order_routes_test.cc ${orders}/order_sse_test.cc ${orders}/payment_route_test.cc
+       ${orders}/personal_data_routes_test.cc ${orders}/retention_worker_test.cc ${orders}/subscriptions_test.cc
+       ${orders}/timeline_routes_test.cc ${orders}/voucher_routes_test.cc)

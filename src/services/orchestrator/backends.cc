@@ -2,20 +2,20 @@
 
 #include <utility>
 
-#include "catalogue_routes/routes.h"
+#include "catalogue/routes/routes.h"
 #include "fraud_detection/features.h"
-#include "fulfilment_routes/outbox_routes.h"
-#include "fulfilment_routes/routes.h"
+#include "fulfilment/routes/outbox_routes.h"
+#include "fulfilment/routes/routes.h"
 #include "orchestrator/admin_api/breaker_routes.h"
 #include "orchestrator/admin_api/diagnostics_routes.h"
 #include "orchestrator/admin_api/fault_routes.h"
 #include "orchestrator/admin_api/fraud_routes.h"
 #include "orchestrator/gateway/openapi.h"
 #include "orchestrator/health/health_routes.h"
-#include "ordering_routes/routes.h"
-#include "ordering_routes/shop_routes.h"
-#include "ordering_routes/stripe_webhook.h"
-#include "ordering_routes/voucher_routes.h"
+#include "orders/routes/routes.h"
+#include "orders/routes/shop_routes.h"
+#include "orders/routes/stripe_webhook.h"
+#include "orders/routes/voucher_routes.h"
 
 namespace bookstore::orchestrator {
 namespace {

@@ -2,21 +2,21 @@
 
 #include <memory>
 
+#include "catalogue/routes/storefront.h"
 #include "catalogue/search/facet_counts.h"
 #include "catalogue/store.h"
-#include "catalogue_routes/storefront.h"
 #include "checkout/idempotency/hmac_keys.h"
 #include "checkout/runner.h"
-#include "fulfilment_routes/refund_worker.h"
+#include "fulfilment/routes/refund_worker.h"
 #include "orchestrator/admin_api/status_stream.h"
 #include "orchestrator/gateway/gateway.h"
 #include "orchestrator/health/cluster_monitor.h"
 #include "orchestrator/health/dependency_probes.h"
 #include "orchestrator/options.h"
-#include "ordering_routes/checkout_stats.h"
-#include "ordering_routes/subscriptions.h"
 #include "orders/forced_breakers.h"
 #include "orders/history.h"
+#include "orders/routes/checkout_stats.h"
+#include "orders/routes/subscriptions.h"
 #include "telemetry/metrics.h"
 
 namespace bookstore::orchestrator {

@@ -8,14 +8,14 @@
 #include "absl/status/statusor.h"
 #include "checkout/runner.h"
 #include "documents/templates.h"
-#include "fulfilment_routes/mail.h"
+#include "fulfilment/routes/mail.h"
 #include "http/cross_origin.h"
 #include "http/public_url.h"
 #include "http/server.h"
 #include "http/trusted_proxies.h"
 #include "orchestrator/gateway/limit_options.h"
 #include "orchestrator/payment_options.h"
-#include "ordering_routes/retention_worker.h"
+#include "orders/routes/retention_worker.h"
 #include "process/options.h"
 
 namespace bookstore::orchestrator {

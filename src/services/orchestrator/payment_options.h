@@ -7,7 +7,7 @@
 #include "absl/status/statusor.h"
 #include "crypto/secret.h"
 #include "process/options.h"
-#include "shop/payment_provider.h"
+#include "selling/payment_provider.h"
 
 namespace bookstore::orchestrator {
 

@@ -4,7 +4,7 @@
 
 #include "absl/status/statusor.h"
 #include "api/call.h"
-#include "catalogue_routes/storefront.h"
+#include "catalogue/routes/storefront.h"
 
 namespace bookstore::orchestrator {
 

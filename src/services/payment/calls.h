@@ -10,7 +10,7 @@
 #include "causality/recorder.h"
 #include "money/money.h"
 #include "payment/participant.h"
-#include "shop/payment_provider.h"
+#include "selling/payment_provider.h"
 
 namespace bookstore::payment {
 

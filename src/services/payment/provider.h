@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "money/money.h"
-#include "shop/payment_provider.h"
+#include "selling/payment_provider.h"
 
 // The interface to a payment provider that collects the card in the shopper's browser and models a
 // payment as a PaymentIntent with manual capture (https://docs.stripe.com/payments/paymentintents/

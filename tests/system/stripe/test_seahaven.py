@@ -64,7 +64,7 @@ def test_demo_fails_if_stripe_refuses_the_payments(shop):
 
 
 def test_every_listed_currency_is_charged_in_its_minor_unit_down_to_its_minimum(shop):
-    table = (ROOT / "src/shop/ordering/shop/payment_provider.cc").read_text()
+    table = (ROOT / "src/shop/selling/payment_provider.cc").read_text()
     minimums = {currency: int(minimum) for currency, minimum in re.findall(r'\{"([A-Z]{3})", (\d+)\}', table)}
     assert {"EUR", "USD", "JPY"} < set(minimums)
     shop.add_books([(f"bk_{currency}_{price}", price, currency, 5)

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "failure_policy/policy_file.h"
-#include "ordering_routes/order_request.h"
+#include "orders/routes/order_request.h"
 #include "rpc/health.h"
 #include "telemetry/log.h"
 

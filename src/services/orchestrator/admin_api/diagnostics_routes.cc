@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "operators/audit_log.h"
-#include "ordering_routes/order_request.h"
-#include "ordering_routes/timeline_routes.h"
+#include "orders/routes/order_request.h"
+#include "orders/routes/timeline_routes.h"
 
 namespace bookstore::orchestrator {
 namespace {

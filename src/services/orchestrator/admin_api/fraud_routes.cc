@@ -9,8 +9,8 @@
 #include "checkout/api/card_number.h"
 #include "learning/data_file.h"
 #include "orchestrator/admin_api/fraud_formats.h"
-#include "ordering_routes/fraud_labels.h"
-#include "ordering_routes/order_request.h"
+#include "orders/routes/fraud_labels.h"
+#include "orders/routes/order_request.h"
 #include "rpc/call_context.h"
 #include "validation/address.h"
 

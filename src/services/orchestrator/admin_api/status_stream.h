@@ -12,7 +12,7 @@
 #include "operators/access.h"
 #include "orchestrator/health/backup_monitor.h"
 #include "orchestrator/health/cluster_monitor.h"
-#include "ordering_routes/checkout_stats.h"
+#include "orders/routes/checkout_stats.h"
 #include "process/readiness.h"
 
 namespace bookstore::orchestrator {

@@ -7,10 +7,10 @@
 
 #include "api/problem_kinds.h"
 #include "catalogue/book_names.h"
-#include "catalogue_routes/book_json.h"
+#include "catalogue/routes/book_json.h"
 #include "checkout/api/response.h"
 #include "executor_client/cluster_report.h"
-#include "ordering_routes/order_json.h"
+#include "orders/routes/order_json.h"
 #include "tests/fakes/orchestrator/platform.h"
 
 namespace bookstore::orchestrator {

@@ -4,7 +4,7 @@
 
 #include "payment/refunds/refund_steps.h"
 #include "postgres/pool.h"
-#include "shop/payment_provider.h"
+#include "selling/payment_provider.h"
 #include "telemetry/metrics.h"
 
 namespace bookstore::payment {

@@ -5,7 +5,7 @@
 
 #include "crypto/secret.h"
 #include "payment/change_permit.h"
-#include "shop/payment_provider.h"
+#include "selling/payment_provider.h"
 
 namespace bookstore::payment::stripe {
 

@@ -3,7 +3,7 @@
 #include "postgres/pool.h"
 
 // The audit's queries about shipments and refunds (docs/protocol.md B1 to B6). They are written
-// independently of src/shop/fulfilment/fulfilment. Each returns at most $1 findings. The views in
+// independently of src/shop/fulfilment. Each returns at most $1 findings. The views in
 // pg_temp hold the rows of the audited orders (audit.cc).
 namespace bookstore::cli {
 

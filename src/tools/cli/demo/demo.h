@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "cli/demo/shop_client.h"
-#include "shop/payment_provider.h"
+#include "selling/payment_provider.h"
 
 namespace bookstore::cli {
 

@@ -8,7 +8,7 @@
 #include "documents/templates.h"
 #include "json/json.h"
 #include "money/money.h"
-#include "shop/settings/settings_file.h"
+#include "selling/settings/settings_file.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli {

@@ -10,7 +10,7 @@
 #include "base/status.h"
 #include "configuration/option_table.h"
 #include "platform/options.h"
-#include "shop/settings/settings_file.h"
+#include "selling/settings/settings_file.h"
 
 namespace bookstore::platform {
 namespace {

@@ -23,7 +23,7 @@ add_modules(shop catalogue covers selling selling/settings orders cluster_record
   documents going_live outbox catalogue/routes orders/routes fulfilment/routes)
 add_modules(services transaction_verification fraud_detection suggestions inventory payment payment/stripe
   order_executor orchestrator)
-add_modules(tools platform cli)
+add_modules(ops platform cli)
 
 set(CMAKE_UNITY_BUILD ${BOOKSTORE_UNITY})
 add_subdirectory(apps)

@@ -10,10 +10,10 @@ include("${CMAKE_CURRENT_LIST_DIR}/build_time.cmake")
 define_property(GLOBAL PROPERTY bookstore_libraries)
 
 # From lowest to highest (docs/adr/0118).
-set(BOOKSTORE_GROUP_ORDER src/lib src/common src/shop src/services src/tools)
+set(BOOKSTORE_GROUP_ORDER src/lib src/common src/shop src/services src/ops)
 
 # Each of these folders is an include root: src/lib/raft/node.h is included as "raft/node.h".
-set(BOOKSTORE_SOURCE_GROUPS lib common shop services tools)
+set(BOOKSTORE_SOURCE_GROUPS lib common shop services ops)
 list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${CMAKE_SOURCE_DIR}/src/"
      OUTPUT_VARIABLE BOOKSTORE_INCLUDE_ROOTS)
 

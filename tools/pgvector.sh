@@ -22,7 +22,7 @@ newer_or_equal() { dpkg --compare-versions "$1" ge "$2"; }
 POSTGRES_VERSION=''  # the major version to install pgvector for
 
 # choose_postgres_version STATE: selects the version that created this folder's database, or else
-# the newest installed one. Mirrors choose_postgres() in src/tools/platform.
+# the newest installed one. Mirrors choose_postgres() in src/ops/platform.
 choose_postgres_version() {
   local server
   POSTGRES_VERSION=''

@@ -67,7 +67,7 @@ expect_link "may only link lower layers" src/lib 1 src/lib
 expect_link "may only link lower layers" src/shop/ordering 1 src/shop/catalogue
 expect_link "is in none of the groups" src/other 2 src/lib
 lower=src/lib
-for higher in src/common src/shop/ordering src/services src/tools; do
+for higher in src/common src/shop/ordering src/services src/ops; do
   expect_link "" "$higher" 0 "$lower"
   expect_link "may not link a higher group" "$lower" 2 "$higher"
   lower=$higher

@@ -1,9 +1,9 @@
-// `npm run pictures` regenerates docs/pictures from a platform that runs with `up --fault-injection`.
+// `npm run pictures` regenerates docs/images from a platform that runs with `up --fault-injection`.
 import test from 'node:test';
 import { postFaultAction, faultState, signIn } from './operator.js';
 import { buy, hasHeading, toCheckout, visit } from './shopper.js';
 
-const FOLDER = new URL('../../docs/pictures/', import.meta.url).pathname;
+const FOLDER = new URL('../../docs/images/', import.meta.url).pathname;
 const SCREEN = { width: 1280, height: 720 };
 const LONG = { timeout: 300_000 };
 

@@ -3,7 +3,7 @@ from conftest import ROOT
 from interrupted_write import crash_after_write
 from security.shop_client import admin_token, request, sql
 
-IMAGE = (ROOT / "docs/pictures/console-order.png").read_bytes()
+IMAGE = (ROOT / "docs/images/console-order.png").read_bytes()
 STORED = """SELECT length(bytes), protected_fields, book.revision
             FROM catalogue.book LEFT JOIN catalogue.cover USING (book_id) WHERE book_id = 'bk_0001'"""
 

@@ -4,10 +4,10 @@ import { money } from '../shared/money';
 import { Link } from '../shared/router';
 import type { Schema } from '../shared/schema';
 import { LoadError, RichText, StatusIcon } from './components';
-import { useFeed } from './feed';
+import { useFeed } from './system/feed';
 import { count, plural } from './format';
 import { Tasks } from './fulfilment/tasks';
-import { summarizeHealth } from './health_summary';
+import { summarizeHealth } from './system/health_summary';
 import { useResource } from './requests';
 import { SalesChart } from './sales_chart';
 

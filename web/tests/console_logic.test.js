@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { load } from './load.js';
 
-const { layout, relation } = await load('console/causality.ts');
-const { summarizeHealth } = await load('console/health_summary.ts');
-const { INITIAL_STATE } = await load('console/state.ts');
-const { reduce } = await load('console/reduce.ts');
-const { describeUpdate } = await load('console/updates.ts');
+const { layout, relation } = await load('console/orders/causality.ts');
+const { summarizeHealth } = await load('console/system/health_summary.ts');
+const { INITIAL_STATE } = await load('console/system/state.ts');
+const { reduce } = await load('console/system/reduce.ts');
+const { describeUpdate } = await load('console/system/updates.ts');
 
 // ---- Causality ----
 

@@ -1,7 +1,7 @@
 // The forms that correct a paid order: its recipient and e-mail address, and a shipment's tracking data.
 import { useState } from 'react';
-import type { Order } from '../action_effects';
-import { Field } from '../book_form';
+import type { Order } from '../orders/action_effects';
+import { Field } from '../catalogue/book_form';
 import { SubmissionForm, useSubmission } from '../submission';
 import type { Texts } from './form_values';
 import type { ActionProps } from './refunds';

@@ -1,6 +1,6 @@
 // Converts the texts of the shipment and refund forms to requests. Has no side effects.
 import { plain } from '../../shared/money';
-import { minorUnits, narrow } from '../book_fields';
+import { minorUnits, narrow } from '../catalogue/book_fields';
 import { isoDay } from '../format';
 
 // Texts and error messages by the name of the field.

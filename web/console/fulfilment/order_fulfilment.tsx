@@ -2,7 +2,7 @@
 import { useRef, useState } from 'react';
 import { money } from '../../shared/money';
 import { withBase } from '../../shared/site';
-import type { Order } from '../action_effects';
+import type { Order } from '../orders/action_effects';
 import { LoadError } from '../components';
 import { date } from '../format';
 import { OrderMessages } from '../messages/message_list';

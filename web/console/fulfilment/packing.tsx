@@ -4,7 +4,7 @@ import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import { withBase } from '../../shared/site';
 import { orderNumber } from '../../shared/order_number';
-import { conditionSuffix } from '../book_fields';
+import { conditionSuffix } from '../catalogue/book_fields';
 import { Checkbox, LoadError, StatusIcon } from '../components';
 import { date } from '../format';
 import { useOutcome, type ReportOutcome } from '../outcome';

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { money, plain } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
-import { Field } from '../book_form';
+import { Field } from '../catalogue/book_form';
 import { Checkbox, RadioGroup } from '../components';
 import type { ReportOutcome } from '../outcome';
 import { SubmissionForm, useSubmission } from '../submission';

@@ -5,13 +5,13 @@ import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import { TIME_ZONE } from '../../shared/time_zone';
 import { orderNumber } from '../../shared/order_number';
-import { Field } from '../book_form';
+import { Field } from '../catalogue/book_form';
 import { DamageMark, LoadError, RadioGroup } from '../components';
 import { useDownload } from '../download';
 import { date } from '../format';
 import { useFilters, usePages } from '../requests';
 import { monthRange } from './form_values';
-import { STATUS_FILTERS, statusText } from '../order_status';
+import { STATUS_FILTERS, statusText } from '../orders/order_status';
 
 const Row = ({ order: { id, created_at, customer_name, status, fulfilment, total, damage } }: { order: Schema<'ListedOrder'> }) => (
   <tr>

@@ -1,6 +1,6 @@
 // The form that records a shipment of all or some of an order's remaining books.
 import { useState } from 'react';
-import { Field } from '../book_form';
+import { Field } from '../catalogue/book_form';
 import { Checkbox } from '../components';
 import { plural } from '../format';
 import type { ReportOutcome } from '../outcome';

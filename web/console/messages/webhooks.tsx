@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { Schema } from '../../shared/schema';
 import { errorMessage, fetchJson } from '../api';
-import { Field } from '../book_form';
+import { Field } from '../catalogue/book_form';
 import { LoadError, StatusIcon } from '../components';
 import { day } from '../format';
 import { useOutcome, type ReportOutcome } from '../outcome';

@@ -67,7 +67,7 @@ int main(int argc, char** argv) {
   auto derived = orchestrator::read_options(values);
   if (!derived.ok()) return process.fail(derived.status());
   orchestrator::Options& options = *derived;
-  const auto settings = ordering_routes::SettingsWatch::start(
+  const auto settings = order_routes::SettingsWatch::start(
       values.text("shop-settings"), options.payments.provider, process.clock());
   if (!settings.ok()) return process.fail(settings.status());
   (*settings)->add_monitoring(process.readiness(), process.metrics());
@@ -94,7 +94,7 @@ int main(int argc, char** argv) {
     return 0;
   orchestrator::Backends backends(options, keys, *admin_token, process.readiness(), process.clock(),
                                   process.random(), process.metrics());
-  const bool live = options.payments.provider == shop::PaymentProvider::kStripeLive;
+  const bool live = options.payments.provider == selling::PaymentProvider::kStripeLive;
   const going_live::ShopOptions shop{options.site.name, values.text("public-url"),
                                      options.mail.smtp.url};
   const auto open_shop = [&]() -> absl::Status {

@@ -60,7 +60,7 @@ absl::Status require_sandbox(const platform::StateDir& state) {
   const base::SystemClock clock;
   cli::ShopClient client(endpoints, clock);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto provider, cli::read_payment_provider(client));
-  if (provider == shop::PaymentProvider::kSandbox) return absl::OkStatus();
+  if (provider == selling::PaymentProvider::kSandbox) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "this shop uses Stripe, and the benchmark would add stock that does not exist; "
       "omit --state to measure a temporary platform");

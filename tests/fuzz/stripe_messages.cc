@@ -26,10 +26,10 @@ void read(std::string_view input) {
     FUZZ_EXPECT(read_payment_method_request((*method)->id).ok() && (*method)->last4.size() == 4);
   if (const auto error = parse_error(input)) FUZZ_EXPECT(!error->decline_code.empty());
 
-  ordering_routes::read_stripe_event(input, false);
+  order_routes::read_stripe_event(input, false);
   const crypto::Secret secrets[] = {crypto::Secret(std::string_view("whsec_fuzz"))};
-  FUZZ_EXPECT(ordering_routes::check_stripe_signature(input, "{}", secrets, 0) ==
-              ordering_routes::StripeSignature::kInvalid);
+  FUZZ_EXPECT(order_routes::check_stripe_signature(input, "{}", secrets, 0) ==
+              order_routes::StripeSignature::kInvalid);
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ class RecordedProvider : public payment::Provider {
  public:
   explicit RecordedProvider(const Job& job) : job_(job) {}
 
-  shop::PaymentProvider name() const override { return shop::PaymentProvider::kSandbox; }
+  selling::PaymentProvider name() const override { return selling::PaymentProvider::kSandbox; }
   absl::StatusOr<std::optional<payment::PaymentMethod>> read_payment_method(const std::string&,
                                                                             IntentCall) override {
     return absl::UnimplementedError("the checks are not modelled");

@@ -32,7 +32,7 @@ class ShopSimulation::LossyProvider final : public payment::Provider {
   using IntentCall = payment::IntentCall;
   using Response = absl::StatusOr<payment::IntentResponse>;
 
-  shop::PaymentProvider name() const override { return provider_.name(); }
+  selling::PaymentProvider name() const override { return provider_.name(); }
   absl::StatusOr<std::optional<payment::PaymentMethod>> read_payment_method(
       const std::string& id, IntentCall by) override {
     return provider_.read_payment_method(id, by);

@@ -53,7 +53,7 @@ bookstore_library(NAME cli LAYER 7
        cluster_record configuration contracts crypto documents_core embedding embedding_core executor_client
        failure_policy failure_policy_file fraud_detection_core fraud_detection_evaluation fraud_detection_learning
        fraud_store fulfilment http ids json keys learning money operators operators_core orders orders_core
-       payment_core platform postgres process reconcile_core rpc shop_core shop_settings suggestions
+       payment_core platform postgres process reconcile_core rpc selling_core selling_settings suggestions
        suggestions_core suggestions_training_core telemetry terminal validation
   EXTERNAL absl cli11 threads)
 

@@ -15,7 +15,7 @@ bookstore_library(NAME platform LAYER 4
        isolation/isolation.cc isolation/ownership.cc isolation/runtime_folder.cc
        backup/contents.cc backup/continuous_backup.cc backup/repository.cc backup/saved_files.cc backup/setup.cc
   DEPS backup_state base catalogue catalogue_tables cluster_record_core configuration contracts crypto executor_client failure_policy
-       failure_policy_file going_live http json keys postgres rpc shop_core shop_settings telemetry terminal
+       failure_policy_file going_live http json keys postgres rpc selling_core selling_settings telemetry terminal
   EXTERNAL absl threads toml)
 
 bookstore_test(NAME platform_test DEPS keys platform

@@ -23,7 +23,7 @@ bookstore_library(NAME orchestrator LAYER 7
   DEPS api backup_state base catalogue catalogue_routes
        checkout cluster_record configuration contracts covers crypto documents_core
        executor_client failure_policy failure_policy_file forced_breakers fraud_detection_core fulfilment_routes http
-       ids json keys learning operators ordering_routes orders outbox postgres process resilience rpc telemetry
+       ids json keys learning operators order_routes orders outbox postgres process resilience rpc telemetry
   EXTERNAL absl threads)
 
 # The tests of the features' routes need a complete orchestrator. They share these two binaries, so

@@ -109,7 +109,7 @@ Backends::Backends(const Options& options_in, const keys::KeyRing& platform_key_
       refunds(refund_services(*this), metrics),
       backup(pool, clock,
              {.external = options.values.flag("external-backup"),
-              .live = options.payments.provider == shop::PaymentProvider::kStripeLive}),
+              .live = options.payments.provider == selling::PaymentProvider::kStripeLive}),
       status_stream({.pool = pool,
                      .executor = executor,
                      .leaders = leaders,
@@ -128,24 +128,24 @@ api::Routes Backends::api_routes(const process::Readiness& readiness,
                                  telemetry::Registry& metrics) {
   const PaymentOptions& payments = options.payments;
   api::Routes routes;
-  ordering_routes::add_routes(routes, {.runner = runner,
-                                       .orders = orders,
-                                       .executor = executor,
-                                       .payment = payment,
-                                       .fraud = fraud,
-                                       .keys = keys,
-                                       .checkout_stats = checkout_stats,
-                                       .subscriptions = subscriptions,
-                                       .settings = *options.runner.settings,
-                                       .provider = payments.provider,
-                                       .languages = options.site.templates->languages()});
-  ordering_routes::add_stripe_webhook_route(
+  order_routes::add_routes(routes, {.runner = runner,
+                                    .orders = orders,
+                                    .executor = executor,
+                                    .payment = payment,
+                                    .fraud = fraud,
+                                    .keys = keys,
+                                    .checkout_stats = checkout_stats,
+                                    .subscriptions = subscriptions,
+                                    .settings = *options.runner.settings,
+                                    .provider = payments.provider,
+                                    .languages = options.site.templates->languages()});
+  order_routes::add_stripe_webhook_route(
       routes,
       {.runner = runner, .provider = payments.provider, .secrets = payments.stripe_webhook_secrets},
       clock, metrics);
-  ordering_routes::add_personal_data_routes(routes, fraud_feature_names());
-  ordering_routes::add_shop_routes(routes, storefront(), payments.stripe_publishable_key);
-  ordering_routes::add_voucher_routes(routes);
+  order_routes::add_personal_data_routes(routes, fraud_feature_names());
+  order_routes::add_shop_routes(routes, storefront(), payments.stripe_publishable_key);
+  order_routes::add_voucher_routes(routes);
   catalogue_routes::add_routes(routes, {.store = catalogue,
                                         .facet_counter = *facet_counter,
                                         .search_pool = search_pool,

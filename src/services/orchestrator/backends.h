@@ -71,15 +71,15 @@ struct Backends {
   rpc::Client verification, fraud, suggestions, payment;
   executor_client::Client executor;
   checkout::Runner runner;
-  ordering_routes::CheckoutStats checkout_stats;
+  order_routes::CheckoutStats checkout_stats;
   LeaderHistory leaders;
   const std::shared_ptr<catalogue::FacetCounter> facet_counter;
-  ordering_routes::RetentionWorker retention;
+  order_routes::RetentionWorker retention;
   fulfilment_routes::RefundWorker refunds;
   BackupMonitor backup;
   StatusStream status_stream;
-  ordering_routes::SubscriptionRegistry subscriptions;
-  ordering_routes::OrderChangeListener order_changes;
+  order_routes::SubscriptionRegistry subscriptions;
+  order_routes::OrderChangeListener order_changes;
   std::unique_ptr<base::WorkerPool> fault_threads;  // Null without fault injection.
 };
 

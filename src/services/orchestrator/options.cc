@@ -26,7 +26,7 @@ absl::StatusOr<Site> read_site(const process::Options& values) {
 absl::StatusOr<Options> read_options(const process::Options& values) {
   Options options{.values = values,
                   .limits = LimitOptions(values),
-                  .retention = ordering_routes::read_retention_options(values)};
+                  .retention = order_routes::read_retention_options(values)};
   BOOKSTORE_RETURN_IF_ERROR(options.limits.finalize());
   BOOKSTORE_ASSIGN_OR_RETURN(options.payments, read_payment_options(values));
   BOOKSTORE_ASSIGN_OR_RETURN(options.mail, fulfilment_routes::read_mail_options(values));
@@ -44,7 +44,7 @@ absl::StatusOr<Options> read_options(const process::Options& values) {
   runner.unconfirmed_cards_max = values.integer("unconfirmed-cards-max");
   runner.payment_provider = options.payments.provider;
   runner.is_trial = values.text("public-url").empty() &&
-                    runner.payment_provider != shop::PaymentProvider::kStripeLive;
+                    runner.payment_provider != selling::PaymentProvider::kStripeLive;
   runner.payment_timeout_ms = values.integer("payment-timeout-seconds") * 1'000;
   return options;
 }

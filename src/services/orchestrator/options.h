@@ -39,7 +39,7 @@ struct Options {
   PaymentOptions payments;
   fulfilment_routes::MailOptions mail;
   checkout::Runner::Config runner;
-  ordering_routes::RetentionOptions retention;
+  order_routes::RetentionOptions retention;
 
   http::Server::Config server_config() const;
 

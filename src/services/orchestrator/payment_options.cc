@@ -39,7 +39,7 @@ absl::StatusOr<PaymentOptions> read_payment_options(const process::Options& valu
         "--stripe-publishable-key or --stripe-webhook-secret-file is set, but the provider is the "
         "sandbox, which charges no card; add --payment-provider stripe or remove the option");
   }
-  const auto provider = shop::provider_of_stripe_key(key);
+  const auto provider = selling::provider_of_stripe_key(key);
   if (!provider) {
     return absl::InvalidArgumentError(
         "--payment-provider stripe needs --stripe-publishable-key with the key (pk_test_… or "

@@ -13,7 +13,7 @@ namespace bookstore::orchestrator {
 
 // The orchestrator's options that select the payment provider.
 struct PaymentOptions {
-  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  selling::PaymentProvider provider = selling::PaymentProvider::kSandbox;
   std::string stripe_publishable_key;
   // The signing secrets of the webhook. Null disables the route.
   std::shared_ptr<const std::vector<crypto::Secret>> stripe_webhook_secrets;

@@ -14,7 +14,7 @@ TEST(PaymentOptions, StripeAndItsPublishableKeyNeedEachOther) {
   process::Options values = configuration::options_of(configuration::kOrchestrator);
   EXPECT_FALSE(read_payment_options(values.set("payment-provider", "stripe")).ok());
   values.set("stripe-publishable-key", "pk_live_xyz");
-  EXPECT_EQ(read_payment_options(values).value().provider, shop::PaymentProvider::kStripeLive);
+  EXPECT_EQ(read_payment_options(values).value().provider, selling::PaymentProvider::kStripeLive);
   EXPECT_FALSE(read_payment_options(values.set("payment-provider", "sandbox")).ok())
       << "the sandbox would sell without payment";
 }

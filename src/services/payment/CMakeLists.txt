@@ -8,7 +8,7 @@ bookstore_library(NAME payment_core LAYER 3
        intents/intent_calls.cc intents/intent_operations.cc intents/intent_steps.cc
        refunds/refund_ledger.cc refunds/refund_steps.cc
        resolution/correction.cc
-  DEPS base causality crash money participant_core shop_core validation
+  DEPS base causality crash money participant_core selling_core validation
   EXTERNAL absl)
 
 bookstore_library(NAME payment LAYER 4
@@ -23,7 +23,7 @@ bookstore_library(NAME payment LAYER 4
        refunds/refund_service.cc refunds/refunds.cc refunds/sandbox_refunds.cc
        resolution/resolver.cc
   DEPS base causality checkers contracts crash crypto ids money participant participant_core payment_core postgres
-       rpc shop_core telemetry validation)
+       rpc selling_core telemetry validation)
 
 bookstore_test(NAME payment_core_test LABELS fast pure SRCS participant_test.cc sandbox_rules_test.cc
   intents/intent_rules_test.cc

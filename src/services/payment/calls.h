@@ -69,7 +69,7 @@ struct OrderRow {
   money::Money amount;
   causality::VectorClock clock;
   StepOutcomes outcomes;
-  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  selling::PaymentProvider provider = selling::PaymentProvider::kSandbox;
   // The intent's id is empty until Authorise has stored it.
   std::string payment_method_id = {};
   std::string intent_id = {};
@@ -83,7 +83,7 @@ void set_step_outcome(std::string_view step, Outcome outcome, OrderRow& row);
 struct VaultRow {
   std::string order_id;
   std::string payment_method_id;
-  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  selling::PaymentProvider provider = selling::PaymentProvider::kSandbox;
 };
 
 // The state of an order, as far as Authorise and the sweeper depend on it. kEndedUnsold stands for
@@ -100,10 +100,10 @@ struct LockedRows {
   std::map<std::string, VaultRow> vault;  // By card token.
   // The keyed hash of each order's Idempotency-Key, by order id. Not read for the coordinator.
   std::map<std::string, std::string> key_hashes = {};
-  std::string database_instance = {};                                 // See ledger_check.h.
-  std::map<std::string, OrderStatus> order_statuses = {};             // Read with `key_hashes`.
-  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;   // The configured one.
-  std::map<std::string, std::vector<std::string>> destinations = {};  // See NewPaymentIntent.
+  std::string database_instance = {};                      // See ledger_check.h.
+  std::map<std::string, OrderStatus> order_statuses = {};  // Read with `key_hashes`.
+  selling::PaymentProvider provider = selling::PaymentProvider::kSandbox;  // The configured one.
+  std::map<std::string, std::vector<std::string>> destinations = {};       // See NewPaymentIntent.
   // Orders whose rows cannot be read. They stay pending and unchanged until they are repaired.
   std::set<std::string> damaged = {};
 };
@@ -137,7 +137,7 @@ struct ProviderTask {
   ProviderAction action;
   bool is_retry;  // True if an earlier call may have reached the provider.
   money::Money amount;
-  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  selling::PaymentProvider provider = selling::PaymentProvider::kSandbox;
   std::string payment_method_id = {};
   std::string intent_id = {};
   bool held = false;  // The ledger has an approved authorisation.

@@ -106,8 +106,8 @@ absl::Status LedgerCheck::compare(base::Deadline deadline) {
 // instance is read before both, because operations that follow the read of the provider could
 // otherwise be lost in a restore that precedes the read of the ledger.
 absl::StatusOr<LedgerCheck::Comparison> LedgerCheck::run_comparison(base::Deadline deadline) {
-  const std::string_view name =
-      shop::name_of(config_.intents ? config_.intents->name() : shop::PaymentProvider::kSandbox);
+  const std::string_view name = selling::name_of(
+      config_.intents ? config_.intents->name() : selling::PaymentProvider::kSandbox);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto before, postgres::one<NewestApproval>(
                                                     pool_.query(kReadInstance, {name}, deadline)));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto operations,

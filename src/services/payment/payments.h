@@ -87,7 +87,7 @@ class Payments {
   absl::Status void_authorisation(const std::string& order_id, base::Deadline deadline,
                                   const std::string& intent_id = "");
 
-  shop::PaymentProvider provider_name() const { return settlements_.configured().name(); }
+  selling::PaymentProvider provider_name() const { return settlements_.configured().name(); }
   const ProviderCalls::Counters& provider_counters() const { return provider_calls_.counters(); }
 
  private:

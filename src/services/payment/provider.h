@@ -111,7 +111,7 @@ class Provider {
  public:
   virtual ~Provider() = default;
 
-  virtual shop::PaymentProvider name() const = 0;
+  virtual selling::PaymentProvider name() const = 0;
   // Returns nullopt if the provider has no card with this id.
   virtual absl::StatusOr<std::optional<PaymentMethod>> read_payment_method(const std::string& id,
                                                                            IntentCall call) = 0;

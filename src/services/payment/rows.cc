@@ -120,7 +120,7 @@ struct RowColumns {
     tokens.push_back(write.row.token);
     currencies.push_back(write.row.amount.currency);
     minors.push_back(write.row.amount.minor);
-    providers.push_back(shop::name_of(write.row.provider));
+    providers.push_back(selling::name_of(write.row.provider));
     payment_method_ids.push_back(write.row.payment_method_id);
     intent_ids.push_back(write.row.intent_id);
   }
@@ -144,7 +144,7 @@ void read_order(const Row& row, OrderRow& order) {
   order = postgres::as<OrderRow>(row);
   order.state = postgres::parsed(row, "state", parse_state);
   order.clock = postgres::parsed(row, "clock", causality::VectorClock::decode);
-  order.provider = postgres::parsed(row, "provider", shop::parse_payment_provider);
+  order.provider = postgres::parsed(row, "provider", selling::parse_payment_provider);
 }
 
 void read_ledger_entry(const Row& row, OrderRow& order) {
@@ -167,7 +167,7 @@ OrderStatus order_status_of(std::string_view state) {
 }
 
 void read_vault_row(const Row& row, LockedRows& locked) {
-  const auto provider = shop::parse_payment_provider(row.raw("provider"));
+  const auto provider = selling::parse_payment_provider(row.raw("provider"));
   if (!provider) return;  // The token then counts as unknown.
   locked.vault[row.text("token")] = {row.text("order_id"), row.text("payment_method_id"),
                                      *provider};

@@ -39,7 +39,7 @@ class RowStore {
  public:
   // `provider` is the configured one. `ledger_check` may be null. It and `pool` must outlive this
   // object.
-  RowStore(postgres::Pool& pool, shop::PaymentProvider provider, LedgerCheck* ledger_check)
+  RowStore(postgres::Pool& pool, selling::PaymentProvider provider, LedgerCheck* ledger_check)
       : pool_(pool), provider_(provider), ledger_check_(ledger_check) {}
 
   // Raises the highest fencing token to the caller's if it is lower and the caller's cluster is
@@ -53,7 +53,7 @@ class RowStore {
 
  private:
   postgres::Pool& pool_;
-  const shop::PaymentProvider provider_;
+  const selling::PaymentProvider provider_;
   LedgerCheck* const ledger_check_;
 };
 

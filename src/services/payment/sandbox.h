@@ -29,7 +29,7 @@ class SandboxProvider final : public Provider, public ProviderLedger {
   SandboxProvider(postgres::Pool& pool, base::Random& random, base::DurationMs latency_ms = 0,
                   ChangePermit permit = permit_all);
 
-  shop::PaymentProvider name() const override { return shop::PaymentProvider::kSandbox; }
+  selling::PaymentProvider name() const override { return selling::PaymentProvider::kSandbox; }
   absl::StatusOr<std::optional<PaymentMethod>> read_payment_method(const std::string& id,
                                                                    IntentCall call) override;
   absl::StatusOr<IntentResponse> create_intent(const NewPaymentIntent& intent,

@@ -141,10 +141,10 @@ void fill(const wire::FinishOrder& from, OrderCall& to) {
 }
 
 wire::ListProviderOperationsReply to_reply(const ProviderOperationPage& page,
-                                           shop::PaymentProvider provider) {
+                                           selling::PaymentProvider provider) {
   wire::ListProviderOperationsReply reply;
   reply.set_next_page_token(page.next_page_token);
-  reply.set_provider(std::string(shop::name_of(provider)));
+  reply.set_provider(std::string(selling::name_of(provider)));
   reply.set_since_ms(page.since_ms);
   for (const ProviderOperation& operation : page.operations) {
     auto& out = *reply.add_operations();

@@ -120,11 +120,11 @@ absl::StatusOr<RegisterReply> Vault::register_payment_method(const RegisterCall&
   BOOKSTORE_RETURN_IF_ERROR(validate_order_id(call.order_id));
   if (call.payment_method_id.empty() || call.payment_method_id.size() > kPaymentMethodIdMax)
     return absl::InvalidArgumentError("payment_method_id is missing or too long");
-  if (call.provider != shop::name_of(provider_.name())) {
+  if (call.provider != selling::name_of(provider_.name())) {
     return absl::FailedPreconditionError(
         "the orchestrator is configured for another payment provider or mode than payment, which "
         "uses " +
-        std::string(shop::name_of(provider_.name())));
+        std::string(selling::name_of(provider_.name())));
   }
   telemetry::Span span(call.traceparent, "provider read payment method",
                        telemetry::SpanKind::kClient);
@@ -214,7 +214,7 @@ absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* con
                    column(&NewCard::brand), column(&NewCard::last4), column(&NewCard::expiry_month),
                    column(&NewCard::expiry_year),
                    column([](const NewCard& card) { return Bytes{card.clock}; }),
-                   shop::name_of(provider_.name())},
+                   selling::name_of(provider_.name())},
                   deadline));
   BOOKSTORE_CRASH_AFTER(kVault);
   std::set<std::string> inserted;

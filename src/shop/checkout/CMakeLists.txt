@@ -2,7 +2,7 @@ bookstore_library(NAME checkout_core LAYER 2
   HDRS api/cart_json.h api/response.h api/field_reader.h api/card_number.h cleanup/protocol.h submission/clock_jump_guard.h validation/step_graph.h pricing.h api/request.h stock/demand.h
   SRCS api/cart_json.cc api/response.cc api/field_reader.cc api/card_number.cc cleanup/protocol.cc validation/step_graph.cc pricing.cc
        api/request.cc stock/demand.cc
-  DEPS api_core base causality failure_policy ids json money orders_core resilience shop_core validation
+  DEPS api_core base causality failure_policy ids json money orders_core resilience selling_core validation
   EXTERNAL absl)
 
 bookstore_test(NAME checkout_core_test LABELS fast pure DEPS checkout_core EXTERNAL rapidcheck
@@ -17,7 +17,7 @@ bookstore_library(NAME checkout LAYER 4
        checkout.cc quote.cc validation/step_runner.cc cleanup/worker.cc validation/client_address.cc validation/decline_reports.cc idempotency/status_by_key.cc idempotency/hmac_keys.cc idempotency/key_and_price_lookup.cc outcome.cc submission/review.cc
        runner.cc validation/step_messages.cc submission/submit.cc api/suggestion_json.cc
   DEPS base catalogue causality checkout_core contracts crash crypto executor_client failure_policy ids json keys
-       money orders orders_core postgres resilience rpc shop_core telemetry vouchers
+       money orders orders_core postgres resilience rpc selling_core telemetry vouchers
   EXTERNAL threads)
 
 bookstore_test(NAME checkout_test LABELS fast database

@@ -78,7 +78,7 @@ std::optional<Response> Checkout::run(ProviderWait wait_for_provider) {
   if (!valid_recovery_secret(request_context_.recovery_secret, request_context_.idempotency_key))
     return finalize(error_response("recovery_secret_invalid", std::string(kRecoverySecretHint)));
   if (request_.payment_method.empty() &&
-      config_.payment_provider != shop::PaymentProvider::kSandbox)
+      config_.payment_provider != selling::PaymentProvider::kSandbox)
     return finalize(card_not_accepted());
   key_hash_ = context_.keys.idempotency(request_context_.idempotency_key);
   // The secret is part of the request's identity, because a replay returns the customer token and

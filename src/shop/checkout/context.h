@@ -48,7 +48,7 @@ struct Context {
   KeyAndPriceLookup lookups;
   DeclineReports decline_reports;
   MissingAddressWarning missing_addresses{services.clock, config.is_trial};
-  shop::VoucherAttempts voucher_attempts{services.clock, services.metrics};
+  selling::VoucherAttempts voucher_attempts{services.clock, services.metrics};
   CleanupTrigger cleanup_trigger;
   StockQueue stock_queue{services.pool, services.clock, counters};
 };

@@ -68,9 +68,9 @@ PricingError invalid_field(std::string field, std::string code, std::string deta
   return {"validation_failed", {{std::move(field), std::move(code), std::move(detail)}}};
 }
 
-PricingError error_of_refusal(shop::Refusal refusal, const CartRequest& request,
-                              const shop::Cart& cart) {
-  using shop::Refusal;
+PricingError error_of_refusal(selling::Refusal refusal, const CartRequest& request,
+                              const selling::Cart& cart) {
+  using selling::Refusal;
   switch (refusal) {
     case Refusal::kCountryNotServed:
       return invalid_field(request.address_pointer + "/country", "country_not_served",
@@ -118,23 +118,23 @@ PricingError error_of_refusal(shop::Refusal refusal, const CartRequest& request,
 std::optional<PricingError> apply_rules(const CartRequest& request,
                                         const std::map<std::string, CataloguePrice>& prices,
                                         const PricingRules& rules, PricedOrder& priced) {
-  shop::Cart cart{
+  selling::Cart cart{
       .currency = priced.total.currency,
       .destination = {request.country, request.region,
                       validation::bare_postal_code(request.country, request.postal_code)}};
   if (request.shipping_class) cart.shipping_class = orders::to_text(*request.shipping_class);
   if (!request.voucher.empty())
-    cart.voucher = rules.voucher.value_or(shop::Voucher{.disabled = true});
+    cart.voucher = rules.voucher.value_or(selling::Voucher{.disabled = true});
   for (const orders::Line& line : priced.lines) {
     cart.lines.push_back({line.book_id, prices.at(line.book_id).binding, line.unit_price_minor,
                           line.quantity, /*used=*/line.condition != "new"});
   }
-  auto result = shop::price_cart(rules.settings, rules.provider, cart, rules.now_ms);
-  if (const auto* refusal = std::get_if<shop::Refusal>(&result))
+  auto result = selling::price_cart(rules.settings, rules.provider, cart, rules.now_ms);
+  if (const auto* refusal = std::get_if<selling::Refusal>(&result))
     return error_of_refusal(*refusal, request, cart);
-  auto& [breakdown, delivery, options, jurisdiction] = std::get<shop::PricedCart>(result);
+  auto& [breakdown, delivery, options, jurisdiction] = std::get<selling::PricedCart>(result);
   for (size_t i = 0; i < priced.lines.size(); ++i) {
-    const shop::LineParts& parts = breakdown.lines[i];
+    const selling::LineParts& parts = breakdown.lines[i];
     priced.lines[i].parts = {parts.discount_minor,       parts.rate_millipercent,
                              parts.goods.gross_minor,    parts.goods.tax_minor,
                              parts.delivery.gross_minor, parts.delivery.tax_minor};
@@ -142,8 +142,8 @@ std::optional<PricingError> apply_rules(const CartRequest& request,
   priced.total.minor = breakdown.total_minor;
   priced.terms = {rules.settings.prices_include_tax, jurisdiction.country, delivery.days_min,
                   delivery.days_max, cart.voucher ? cart.voucher->code : ""};
-  priced.accounting = {.live = rules.provider == shop::PaymentProvider::kStripeLive,
-                       .seller = shop::encode_seller(rules.settings.seller),
+  priced.accounting = {.live = rules.provider == selling::PaymentProvider::kStripeLive,
+                       .seller = selling::encode_seller(rules.settings.seller),
                        .tax_region = jurisdiction.region,
                        .tax_jurisdiction = jurisdiction.name};
   priced.shipping_class = delivery.shipping_class;
@@ -158,13 +158,13 @@ PricingError voucher_used_up_error() {
   return invalid_field("/voucher", "voucher_used_up", "This voucher has been used up.");
 }
 
-const shop::Settings& settings_without_charges() {
-  static const shop::Settings settings = [] {
-    const std::string all(shop::kAllOthers);
-    shop::Zone world{.name = "World", .countries = {all}};
+const selling::Settings& settings_without_charges() {
+  static const selling::Settings settings = [] {
+    const std::string all(selling::kAllOthers);
+    selling::Zone world{.name = "World", .countries = {all}};
     for (const char* shipping_class : {"express", "standard", "economy"})
-      world.methods.push_back({shipping_class, 1, 1, {{all, shop::DeliveryPrice{}}}});
-    return shop::Settings{.zones = {world}, .tax_rates = {{.country = all}}};
+      world.methods.push_back({shipping_class, 1, 1, {{all, selling::DeliveryPrice{}}}});
+    return selling::Settings{.zones = {world}, .tax_rates = {{.country = all}}};
   }();
   return settings;
 }

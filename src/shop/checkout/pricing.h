@@ -21,7 +21,7 @@ struct CataloguePrice {
   // Empty if inventory has no record of the book.
   std::optional<int64_t> available;
   std::string condition = "new";  // See orders::Line.
-  std::string binding = {};       // See shop::CartLine.
+  std::string binding = {};       // See selling::CartLine.
   std::string on_sale_date = {};  // See catalogue::Book.
 };
 
@@ -30,7 +30,7 @@ struct PricedOrder {
   money::Money total;
   orders::PriceTerms terms;
   std::string shipping_class;
-  std::vector<shop::DeliveryOption> delivery_options;
+  std::vector<selling::DeliveryOption> delivery_options;
   bool voucher_unlimited = false;
   orders::Accounting accounting = {};
 };
@@ -44,16 +44,16 @@ struct PricingError {
 };
 
 struct PricingRules {
-  const shop::Settings& settings;
-  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  const selling::Settings& settings;
+  selling::PaymentProvider provider = selling::PaymentProvider::kSandbox;
   base::WallMs now_ms = 0;
-  std::optional<shop::Voucher> voucher = {};  // The one that has the request's code, if any.
+  std::optional<selling::Voucher> voucher = {};  // The one that has the request's code, if any.
 };
 
 // Prices a request, merging items of the same book. Uses only catalogue prices (`prices`, by book
 // id). The client's expected total is compared with the result but never charged. Fails with
 // `out_of_stock`, `total_below_minimum`, `total_mismatch`, or `validation_failed` for an unknown
-// book, mixed currencies, more than 99 copies of a book or any other shop::Refusal.
+// book, mixed currencies, more than 99 copies of a book or any other selling::Refusal.
 std::variant<PricedOrder, PricingError> price(const CartRequest& request,
                                               const std::map<std::string, CataloguePrice>& prices,
                                               const PricingRules& rules);
@@ -62,7 +62,7 @@ std::variant<PricedOrder, PricingError> price(const CartRequest& request,
 PricingError voucher_used_up_error();
 
 // Returns settings with free delivery to every country and a tax rate of 0.
-const shop::Settings& settings_without_charges();
+const selling::Settings& settings_without_charges();
 
 // Minimum length of the Idempotency-Key header of a checkout. A key must be unique across
 // shoppers: a UUID is, "order-1" is not.

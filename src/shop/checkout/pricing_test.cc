@@ -103,7 +103,7 @@ TEST(Pricing, TotalIsIndependentOfHowItemsAreSplit) {
 }
 
 TEST(Pricing, UnservedDestinationIsReportedAtAddressThatSelectsIt) {
-  shop::Settings settings = settings_without_charges();
+  selling::Settings settings = settings_without_charges();
   settings.zones[0].countries = {"DE"};
   CheckoutRequest request{.items = {{"dune", 1}}, .billing_address = {.country = "FR"}};
   const auto errors = [&] {

@@ -24,7 +24,7 @@ std::map<std::string, CataloguePrice> to_catalogue_prices(
 }
 
 struct VoucherLookup {
-  std::optional<shop::Voucher> voucher;
+  std::optional<selling::Voucher> voucher;
   base::DurationMs wait_ms = 0;  // Above 0 if the client must not learn the result.
 };
 
@@ -33,8 +33,9 @@ absl::StatusOr<VoucherLookup> look_up_voucher(Context& context, const PricingCal
   if (call.cart.voucher.empty()) return lookup;
   lookup.wait_ms = context.voucher_attempts.admit(call.client_ip, /*known=*/true);
   if (lookup.wait_ms > 0) return lookup;
-  if (const auto code = shop::normalise_voucher_code(call.cart.voucher)) {
-    BOOKSTORE_ASSIGN_OR_RETURN(lookup.voucher, shop::find_voucher(call.pool, *code, call.deadline));
+  if (const auto code = selling::normalise_voucher_code(call.cart.voucher)) {
+    BOOKSTORE_ASSIGN_OR_RETURN(lookup.voucher,
+                               selling::find_voucher(call.pool, *code, call.deadline));
   }
   lookup.wait_ms = context.voucher_attempts.admit(call.client_ip, lookup.voucher.has_value());
   if (lookup.voucher && call.precedes_claim) lookup.voucher->uses = 0;
@@ -62,7 +63,7 @@ absl::StatusOr<std::variant<PricedOrder, PricingError>> price_with_current_setti
     Context& context, const PricingCall& call, std::map<std::string, catalogue::Price> prices) {
   BOOKSTORE_ASSIGN_OR_RETURN(VoucherLookup lookup, look_up_voucher(context, call));
   if (lookup.wait_ms > 0) return PricingError{"too_many_voucher_tries", {}, lookup.wait_ms};
-  const shop::ActiveSettings* active = context.config.settings;
+  const selling::ActiveSettings* active = context.config.settings;
   const auto settings = active != nullptr ? active->current() : nullptr;
   return price(call.cart, to_catalogue_prices(std::move(prices)),
                {settings != nullptr ? *settings : settings_without_charges(),

@@ -23,8 +23,8 @@ class QuotedCheckout : public RunnerTest {
   }
   void TearDown() override { platform_.reset(); }
 
-  static shop::Settings with_delivery_price(int64_t price_minor) {
-    shop::Settings settings = settings_without_charges();
+  static selling::Settings with_delivery_price(int64_t price_minor) {
+    selling::Settings settings = settings_without_charges();
     settings.prices_include_tax = false;
     settings.tax_rates[0].rate_millipercent = 10'000;
     settings.zones[0].methods = {{"standard", 2, 4, {{"EUR", {price_minor}}}}};
@@ -45,7 +45,7 @@ class QuotedCheckout : public RunnerTest {
     return json::Value(parse(response)).at_pointer(pointer);
   }
 
-  shop::ActiveSettings shop_{with_delivery_price(500)};
+  selling::ActiveSettings shop_{with_delivery_price(500)};
 };
 
 TEST_F(QuotedCheckout, OrderHasAndKeepsFiguresOfQuote) {
@@ -102,7 +102,7 @@ TEST_F(QuotedCheckout, UsedUpVoucherIsRefusedForAnotherKey) {
 
 TEST_F(QuotedCheckout, GuessesInQuotesAlsoLimitCheckoutsWithVoucher) {
   EXPECT_EQ(at(quote(with_voucher("WINTER")), "/errors/0/code"), "voucher_unknown");
-  for (int guess = 0; guess < 2 * shop::VoucherAttempts::kClientRate.burst; ++guess)
+  for (int guess = 0; guess < 2 * selling::VoucherAttempts::kClientRate.burst; ++guess)
     quote(with_voucher("?"));
   const Response limited = checkout(with_voucher("SPRING"));
   EXPECT_EQ(code(limited), "too_many_voucher_tries");

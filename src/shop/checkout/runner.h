@@ -93,7 +93,7 @@ class Runner {
     // How long the executor may still accept a Submit after it was created.
     base::DurationMs accept_before_ms = 120'000;
     // With any provider but the sandbox, only payment methods are accepted, and no card numbers.
-    shop::PaymentProvider payment_provider = shop::PaymentProvider::kSandbox;
+    selling::PaymentProvider payment_provider = selling::PaymentProvider::kSandbox;
     // How long an order may await its payment. Must be positive.
     base::DurationMs payment_timeout_ms = 1'800'000;
     // If more orders than this await their payment, in all orchestrators together, the oldest
@@ -108,7 +108,7 @@ class Runner {
     // owned.
     const failure_policy::ActivePolicy* policies = &failure_policy::ActivePolicy::of_process();
     // Delivery prices and tax rates. Not owned. If null, as in tests, neither is charged.
-    const shop::ActiveSettings* settings = nullptr;
+    const selling::ActiveSettings* settings = nullptr;
   };
   struct Services {
     rpc::Client& verification;

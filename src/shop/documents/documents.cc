@@ -63,7 +63,7 @@ json::Object receipt_refund_json(const fulfilment::Record& record,
 
 }  // namespace
 
-json::Object seller_json(const shop::Seller& seller) {
+json::Object seller_json(const selling::Seller& seller) {
   json::Object object{{"name", seller.name},
                       {"address", json::Array(seller.address.begin(), seller.address.end())},
                       {"country", seller.country},

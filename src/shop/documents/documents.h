@@ -58,7 +58,7 @@ std::string receipt_html(const Shop& shop, const fulfilment::Record& record,
                          std::string_view language = {});
 
 // Return the schemas Seller and PostalAddress of schemas.json.
-json::Object seller_json(const shop::Seller& seller);
+json::Object seller_json(const selling::Seller& seller);
 json::Object postal_address_json(const orders::ShippingAddress& recipient);
 
 // The documents for packing orders. All functions are pure and thread-safe.

@@ -220,13 +220,13 @@ TEST_F(Documents, PackingSlipsUseEachBuyersLanguageAndHaveNoPricesOrPayer) {
 }
 
 TEST_F(Documents, ReceiptHasTheSellerOfItsDayAndTheShopsDate) {
-  shop::Settings settings = *shop_.settings;
-  record_.seller = shop::decode_seller(shop::encode_seller(settings.seller));
+  selling::Settings settings = *shop_.settings;
+  record_.seller = selling::decode_seller(selling::encode_seller(settings.seller));
   const json::Object before = receipt_json(shop_, record_);
   EXPECT_EQ(before.at("seller"), seller_json(settings.seller));
   settings.seller = {.name = "Successor"};
   settings.time_zone = "Pacific/Pago_Pago";
-  shop_.settings = std::make_shared<const shop::Settings>(settings);
+  shop_.settings = std::make_shared<const selling::Settings>(settings);
   EXPECT_EQ(receipt_json(shop_, record_), before);
   EXPECT_THAT(receipt_html(shop_, record_),
               AllOf(HasSubstr("DE000000000"), Not(HasSubstr("Successor")),

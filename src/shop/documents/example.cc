@@ -5,16 +5,16 @@
 namespace bookstore::documents {
 
 Shop example_shop(std::shared_ptr<const Templates> templates) {
-  shop::Settings settings{.seller = {"Example Books GmbH",
-                                     {"Beispielstraße 1", "10115 Berlin"},
-                                     "DE",
-                                     "shop@example.com",
-                                     "+49 30 23125 000",
-                                     "DE000000000"}};
-  for (const std::string_view id : shop::kLegalPageIds)
+  selling::Settings settings{.seller = {"Example Books GmbH",
+                                        {"Beispielstraße 1", "10115 Berlin"},
+                                        "DE",
+                                        "shop@example.com",
+                                        "+49 30 23125 000",
+                                        "DE000000000"}};
+  for (const std::string_view id : selling::kLegalPageIds)
     settings.legal_pages[std::string(id)] = {{"en", "", "Text of the page " + std::string(id)}};
   return {"Example Books", "https://shop.example",
-          std::make_shared<const shop::Settings>(std::move(settings)), std::move(templates)};
+          std::make_shared<const selling::Settings>(std::move(settings)), std::move(templates)};
 }
 
 fulfilment::Record example_record() {

@@ -55,7 +55,7 @@ class Templates {
 struct Shop {
   std::string name;
   std::string url;  // Without a trailing slash. If it is empty, documents have no links.
-  std::shared_ptr<const shop::Settings> settings;                      // Never null.
+  std::shared_ptr<const selling::Settings> settings;                   // Never null.
   std::shared_ptr<const Templates> templates = Templates::built_in();  // Never null.
 };
 

@@ -137,8 +137,8 @@ TEST(Formats, OwnersMonthNamesAreOptional) {
 TEST(Formats, UnknownLanguageSelectsTheDefaultOfTheLegalPages) {
   Shop shop = example_shop(Templates::built_in());
   for (const auto& [legal, expected] : {std::pair{"de", "de"}, {"et", "en"}}) {
-    shop.settings = std::make_shared<const shop::Settings>(
-        shop::Settings{.legal_pages = {{"terms", {{legal, ""}, {"en", ""}}}}});
+    shop.settings = std::make_shared<const selling::Settings>(
+        selling::Settings{.legal_pages = {{"terms", {{legal, ""}, {"en", ""}}}}});
     EXPECT_EQ(Formats(shop, "xx").language(), expected);
     EXPECT_EQ(Formats(shop, "en").language(), "en");
   }

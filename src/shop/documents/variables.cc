@@ -127,7 +127,7 @@ json::Object Variables::of_shop() const {
     return shop_.url.empty() ? "" : absl::StrCat(shop_.url, path);
   };
   json::Array legal_pages;
-  for (const std::string_view page : shop::kLegalPageIds) {
+  for (const std::string_view page : selling::kLegalPageIds) {
     const std::string id(page);
     if (shop_.url.empty() || !shop_.settings->legal_pages.contains(id)) continue;
     legal_pages.push_back(
@@ -144,7 +144,7 @@ json::Object Variables::of_shop() const {
           {"seller", of_seller(shop_.settings->seller)}};
 }
 
-json::Object Variables::of_seller(const shop::Seller& seller) {
+json::Object Variables::of_seller(const selling::Seller& seller) {
   std::vector<std::string> address = seller.address;
   address.insert(address.begin(), seller.name);
   address.push_back(seller.country);
@@ -161,7 +161,7 @@ json::Array Variables::legal_texts() const {
   for (const std::string id : {"terms", "returns"}) {
     const auto page = shop_.settings->legal_pages.find(id);
     if (page == shop_.settings->legal_pages.end()) continue;
-    auto text = std::ranges::find(page->second, formats_.language(), &shop::LegalText::language);
+    auto text = std::ranges::find(page->second, formats_.language(), &selling::LegalText::language);
     if (text == page->second.end()) text = page->second.begin();
     texts.push_back(
         json::Object{{"title", formats_.text("legal." + id)}, {"text", text->markdown}});

@@ -73,7 +73,7 @@ class Variables {
 
  private:
   json::Object of_shop() const;
-  static json::Object of_seller(const shop::Seller& seller);
+  static json::Object of_seller(const selling::Seller& seller);
   json::Array legal_texts() const;
   json::Object of_order(const fulfilment::Record& record) const;
   json::Object order_without_prices(const fulfilment::Record& record) const;

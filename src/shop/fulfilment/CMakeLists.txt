@@ -1,7 +1,7 @@
 bookstore_library(NAME fulfilment_core LAYER 2
   HDRS plan.h record.h record_json.h
   SRCS record.cc plan.cc record_json.cc
-  DEPS base ids json money orders_core shop_core validation
+  DEPS base ids json money orders_core selling_core validation
   EXTERNAL absl)
 
 bookstore_library(NAME fulfilment LAYER 4

@@ -60,20 +60,20 @@ Planned<std::vector<size_t>> positions_of(const orders::Order& order, const Line
 }
 
 // Returns `amount_minor` of `part`, with its tax. The amount must fit.
-shop::Part share_of(shop::Part part, int64_t amount_minor) {
-  return shop::refund_amount({&part, 1}, amount_minor).value_or(shop::Part());
+selling::Part share_of(selling::Part part, int64_t amount_minor) {
+  return selling::refund_amount({&part, 1}, amount_minor).value_or(selling::Part());
 }
 
-shop::Part difference(const shop::Part& part, const shop::Part& other) {
+selling::Part difference(const selling::Part& part, const selling::Part& other) {
   return {part.gross_minor - other.gross_minor, part.tax_minor - other.tax_minor};
 }
 
-shop::Part price_of_copies(LineBalance left, uint32_t copies) {
+selling::Part price_of_copies(LineBalance left, uint32_t copies) {
   const uint32_t copies_left = left.to_ship + left.returnable;
-  if (!left.has_named_amount) return shop::refund_units(left.goods_left, copies, copies_left);
+  if (!left.has_named_amount) return selling::refund_units(left.goods_left, copies, copies_left);
   // The amount may have been for just these copies, so the others keep their whole price.
-  shop::Part paid{left.goods_paid_minor, 0};
-  const shop::Part others = shop::refund_units(
+  selling::Part paid{left.goods_paid_minor, 0};
+  const selling::Part others = selling::refund_units(
       paid, copies_left - copies, copies_left + left.refunded_unshipped + left.returned);
   return share_of(left.goods_left,
                   std::max<int64_t>(0, left.goods_left.gross_minor - others.gross_minor));
@@ -113,12 +113,12 @@ MaybeRejection take_lines(const orders::Order& order, const Balance& balance,
 // Adds to what `parts` take already, from all that is left in proportion.
 MaybeRejection take_amount(const orders::Order& order, const Balance& balance, int64_t amount_minor,
                            std::vector<RefundPart>& parts) {
-  std::vector<shop::Part> left(2 * parts.size());
+  std::vector<selling::Part> left(2 * parts.size());
   for (size_t i = 0; i < parts.size(); ++i) {
     left[i] = difference(balance.lines[i].goods_left, parts[i].goods);
     left[parts.size() + i] = difference(balance.lines[i].delivery_left, parts[i].delivery);
   }
-  if (!shop::refund_amount(left, amount_minor))
+  if (!selling::refund_amount(left, amount_minor))
     return amount_too_large(order, balance.refundable.gross_minor);
   for (size_t i = 0; i < parts.size(); ++i) {
     parts[i].goods = difference(balance.lines[i].goods_left, left[i]);
@@ -131,15 +131,15 @@ MaybeRejection take_amount_of_book(const orders::Order& order, const Balance& ba
                                    const RefundRequest& request, std::vector<RefundPart>& parts) {
   const auto part = std::ranges::find(parts, request.book_id, &RefundPart::book_id);
   if (part == parts.end()) return unknown_book("/book_id");
-  const shop::Part& left = balance.lines[static_cast<size_t>(part - parts.begin())].goods_left;
+  const selling::Part& left = balance.lines[static_cast<size_t>(part - parts.begin())].goods_left;
   if (request.amount_minor > left.gross_minor)
     return amount_too_large(order, std::min(left.gross_minor, balance.refundable.gross_minor));
   part->goods = share_of(left, request.amount_minor);
   return std::nullopt;
 }
 
-shop::Part sum_of_parts(const std::vector<RefundPart>& parts) {
-  shop::Part sum;
+selling::Part sum_of_parts(const std::vector<RefundPart>& parts) {
+  selling::Part sum;
   for (const RefundPart& part : parts) {
     sum.gross_minor += part.goods.gross_minor + part.delivery.gross_minor;
     sum.tax_minor += part.goods.tax_minor + part.delivery.tax_minor;
@@ -205,10 +205,10 @@ Rejection amount_differs(const Record& record, int64_t unmatched_minor) {
 
 // Takes an amount from the refund's parts in proportion, and returns it as parts without copies.
 std::vector<RefundPart> reduce(Refund& refund, int64_t amount_minor) {
-  std::vector<shop::Part> money;
+  std::vector<selling::Part> money;
   for (const RefundPart& part : refund.parts)
     money.insert(money.end(), {part.goods, part.delivery});
-  shop::refund_amount(money, amount_minor);
+  selling::refund_amount(money, amount_minor);
   std::vector<RefundPart> taken;
   for (size_t i = 0; i < refund.parts.size(); ++i) {
     RefundPart& part = refund.parts[i];
@@ -415,7 +415,7 @@ std::optional<Rejection> check_void(const Record& record, const Shipment& shipme
 }
 
 std::optional<Rejection> check_recipient(const Record& record, const RecipientRequest& request,
-                                         const shop::Settings& settings) {
+                                         const selling::Settings& settings) {
   if (record.anonymised) return refused("The order's address has been erased.");
   if (!request.destination || request.destination == record.destination) return std::nullopt;
   if (std::ranges::none_of(balance_of(record).lines, &LineBalance::to_ship))
@@ -423,11 +423,11 @@ std::optional<Rejection> check_recipient(const Record& record, const RecipientRe
   const orders::Address& from = record.destination.address;
   const orders::Address& to = request.destination->address;
   const auto destination = [](const orders::Address& address) {
-    return shop::Destination{address.country, address.region,
-                             validation::bare_postal_code(address.country, address.postal_code)};
+    return selling::Destination{address.country, address.region,
+                                validation::bare_postal_code(address.country, address.postal_code)};
   };
-  if (shop::have_same_charges(settings, destination(from), destination(to),
-                              record.order.created_at_ms))
+  if (selling::have_same_charges(settings, destination(from), destination(to),
+                                 record.order.created_at_ms))
     return std::nullopt;
   return invalid_field(
       from.country != to.country ? "/shipping_address/country"

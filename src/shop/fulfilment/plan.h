@@ -95,7 +95,7 @@ struct RecipientRequest {
 };
 // Allows another destination only while copies are left to ship, and if it has the same charges.
 std::optional<Rejection> check_recipient(const Record& record, const RecipientRequest& request,
-                                         const shop::Settings& settings);
+                                         const selling::Settings& settings);
 
 // Returns true if it is too late for the buyer to cancel, and a copy has not been refunded.
 bool can_withdraw(const Record& record);

@@ -8,19 +8,19 @@
 namespace bookstore::fulfilment {
 namespace {
 
-using shop::Part;
+using selling::Part;
 using Kind = RefundAction::Kind;
 
 // Returns a completed order whose books are named "0", "1" and so on.
-Record priced(const std::vector<shop::TaxedLine>& lines, shop::Discount discount = {},
+Record priced(const std::vector<selling::TaxedLine>& lines, selling::Discount discount = {},
               int64_t delivery_minor = 0, bool tax_included = true) {
-  const shop::Breakdown parts =
-      shop::break_down(lines, discount, {.price_minor = delivery_minor}, tax_included).value();
+  const selling::Breakdown parts =
+      selling::break_down(lines, discount, {.price_minor = delivery_minor}, tax_included).value();
   Record record;
   record.order.state = orders::State::kCompleted;
   record.order.total = {"EUR", parts.total_minor};
   for (size_t i = 0; i < lines.size(); ++i) {
-    const shop::LineParts& line = parts.lines[i];
+    const selling::LineParts& line = parts.lines[i];
     record.order.lines.push_back(
         {std::to_string(i), "", lines[i].quantity, lines[i].unit_price_minor, "new",
          orders::LineParts{line.discount_minor, line.rate_millipercent, line.goods.gross_minor,
@@ -373,8 +373,8 @@ TEST(Plan, RandomSequencesNeverExceedTheOrderAndSumToItExactly) {
   base::SeededRandom random(38);
   const auto below = [&](uint64_t bound) { return static_cast<int32_t>(random.below(bound)); };
   for (int run = 0; run < 5'000; ++run) {
-    std::vector<shop::TaxedLine> lines(1 + random.below(4));
-    for (shop::TaxedLine& line : lines)
+    std::vector<selling::TaxedLine> lines(1 + random.below(4));
+    for (selling::TaxedLine& line : lines)
       line = {10 + below(3'000), static_cast<uint32_t>(1 + below(5)), 7'000 * below(4)};
     Record record = priced(lines, {0, below(9'000)}, below(900), below(2) == 0);
     const Part paid = balance_of(record).refundable;

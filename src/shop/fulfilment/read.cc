@@ -34,7 +34,7 @@ Enum status_of(const Row& row, Enum last) {
 
 void read_order(const Row& row, Record& record) {
   record = postgres::as<Record>(row);
-  record.seller = shop::decode_seller(row.text("seller"));
+  record.seller = selling::decode_seller(row.text("seller"));
   if (record.anonymised) return;
   postgres::decode(row, "customer", record.customer);
   postgres::decode(row, "billing_address", record.billing_address);

@@ -7,26 +7,26 @@
 namespace bookstore::fulfilment {
 namespace {
 
-void add_part(shop::Part& sum, const shop::Part& part, int sign = 1) {
+void add_part(selling::Part& sum, const selling::Part& part, int sign = 1) {
   sum.gross_minor += sign * part.gross_minor;
   sum.tax_minor += sign * part.tax_minor;
 }
 
 // Returns the goods of all lines, then their delivery shares.
-std::vector<shop::Part> paid_parts(const Record& record) {
+std::vector<selling::Part> paid_parts(const Record& record) {
   const std::vector<orders::Line>& lines = record.order.lines;
-  std::vector<shop::Part> parts(2 * lines.size());
+  std::vector<selling::Part> parts(2 * lines.size());
   for (size_t i = 0; i < lines.size(); ++i) {
     const orders::LineParts& stored = lines[i].parts;
     parts[i] = {stored.goods_minor, stored.goods_tax_minor};
     parts[lines.size() + i] = {stored.delivery_minor, stored.delivery_tax_minor};
   }
-  shop::refund_amount(parts, record.written_off_minor);
+  selling::refund_amount(parts, record.written_off_minor);
   return parts;
 }
 
-LineBalance line_balance(const Record& record, const orders::Line& line, shop::Part goods,
-                         shop::Part delivery) {
+LineBalance line_balance(const Record& record, const orders::Line& line, selling::Part goods,
+                         selling::Part delivery) {
   LineBalance balance{
       .goods_left = goods, .delivery_left = delivery, .goods_paid_minor = goods.gross_minor};
   for (const Shipment& shipment : record.shipments) {
@@ -87,8 +87,8 @@ void deduct_lost_disputes(const Record& record, Balance& balance) {
   balance.unrefunded_minor = balance.refundable.gross_minor;
   settle_refunds(record, balance);
   if (balance.unassigned_minor > 0) {
-    shop::refund_amount({&balance.refundable, 1},
-                        std::min(balance.unassigned_minor, balance.unrefunded_minor));
+    selling::refund_amount({&balance.refundable, 1},
+                           std::min(balance.unassigned_minor, balance.unrefunded_minor));
   }
   int64_t left_minor = balance.refundable.gross_minor;
   for (LineBalance& line : balance.lines) {
@@ -119,7 +119,7 @@ Balance balance_of(const Record& record) {
   Balance balance;
   uint32_t to_ship = 0;
   const std::vector<orders::Line>& lines = record.order.lines;
-  const std::vector<shop::Part> paid = paid_parts(record);
+  const std::vector<selling::Part> paid = paid_parts(record);
   for (size_t i = 0; i < lines.size(); ++i) {
     const LineBalance& left =
         balance.lines.emplace_back(line_balance(record, lines[i], paid[i], paid[lines.size() + i]));

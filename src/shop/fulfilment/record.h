@@ -55,8 +55,8 @@ struct RefundPart {
   uint32_t unshipped = 0;  // Copies that will not be shipped.
   uint32_t returned = 0;   // Copies that were shipped.
   uint32_t restocked = 0;  // At most unshipped + returned.
-  shop::Part goods;
-  shop::Part delivery;
+  selling::Part goods;
+  selling::Part delivery;
 };
 
 struct RefundAttempt {
@@ -69,7 +69,7 @@ struct Refund {
   std::string id;
   base::WallMs created_at_ms = 0;
   std::string reason;
-  shop::Part amount;  // The sum of the parts.
+  selling::Part amount;  // The sum of the parts.
   RefundStatus status = RefundStatus::kRequested;
   base::WallMs status_changed_at_ms = 0;
   std::string failure;  // A reason code. Empty unless kFailed.
@@ -128,9 +128,9 @@ struct Record {
   std::vector<UnmatchedRefund> unmatched_refunds;
   std::vector<Dispute> disputes;
   std::vector<Withdrawal> withdrawals;
-  int64_t written_off_minor = 0;            // The part of the total that was never captured.
-  std::optional<shop::Seller> seller = {};  // At the time of the order.
-  bool hidden = false;                      // A trial order of a shop that is live.
+  int64_t written_off_minor = 0;               // The part of the total that was never captured.
+  std::optional<selling::Seller> seller = {};  // At the time of the order.
+  bool hidden = false;                         // A trial order of a shop that is live.
 };
 
 // What is left to ship, return and refund of an order (docs/protocol.md B1, B5, B6). All functions
@@ -152,11 +152,11 @@ std::string_view to_text(DisputeStatus status);
 struct LineBalance {
   uint32_t shipped = 0;
   uint32_t refunded_unshipped = 0;
-  uint32_t returned = 0;    // Shipped, then refunded.
-  uint32_t to_ship = 0;     // quantity - shipped - refunded_unshipped
-  uint32_t returnable = 0;  // shipped - returned
-  shop::Part goods_left;    // Not yet refunded.
-  shop::Part delivery_left;
+  uint32_t returned = 0;     // Shipped, then refunded.
+  uint32_t to_ship = 0;      // quantity - shipped - refunded_unshipped
+  uint32_t returnable = 0;   // shipped - returned
+  selling::Part goods_left;  // Not yet refunded.
+  selling::Part delivery_left;
   int64_t goods_paid_minor = 0;
   bool has_named_amount = false;  // See Refund::names_book.
   // The money that the shop still has for copies that were refunded without it.
@@ -166,14 +166,14 @@ struct LineBalance {
 struct Balance {
   std::vector<LineBalance> lines;  // Parallel to record.order.lines.
   Status status = Status::kUnshipped;
-  shop::Part refunded;             // All refunds, whatever their status.
+  selling::Part refunded;          // All refunds, whatever their status.
   int64_t unrefunded_minor = 0;    // The total less `refunded` and the amount written off.
   int64_t charged_back_minor = 0;  // The sum of the lost disputes.
   // How much of each refund the lost disputes have paid. Parallel to record.refunds.
   std::vector<int64_t> settled_minor;
   int64_t unassigned_minor = 0;  // The part of the lost disputes that has paid no refund.
-  shop::Part refundable;         // unrefunded_minor - unassigned_minor, and at least 0.
-  shop::Part delivery_left;
+  selling::Part refundable;      // unrefunded_minor - unassigned_minor, and at least 0.
+  selling::Part delivery_left;
   bool dispute_open = false;   // The provider refunds nothing until it is decided.
   bool fraud_claimed = false;  // In a dispute or inquiry that is not won.
 };

@@ -19,7 +19,8 @@ json::Array array_of(const Items& items, const ToJson& to_json) {
   return array;
 }
 
-json::Object refundable_json(const Record& record, const Balance& balance, const shop::Part& left) {
+json::Object refundable_json(const Record& record, const Balance& balance,
+                             const selling::Part& left) {
   return money_json(record, std::min(left.gross_minor, balance.refundable.gross_minor));
 }
 

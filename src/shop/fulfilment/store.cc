@@ -361,7 +361,8 @@ absl::StatusOr<Outcome> void_shipment(postgres::Pool& pool, const Target& target
 
 absl::StatusOr<Outcome> correct_recipient(postgres::Pool& pool, const Target& target,
                                           const RecipientRequest& request,
-                                          const shop::Settings& settings, base::Deadline deadline) {
+                                          const selling::Settings& settings,
+                                          base::Deadline deadline) {
   const Command command{DurableWrite::kRecipient, target.order_id, target.version};
   return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
     if (auto rejection = check_recipient(change.order, request, settings)) return rejection;

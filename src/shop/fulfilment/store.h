@@ -71,7 +71,8 @@ absl::StatusOr<Outcome> void_shipment(postgres::Pool& pool, const Target& target
                                       base::Deadline deadline);
 absl::StatusOr<Outcome> correct_recipient(postgres::Pool& pool, const Target& target,
                                           const RecipientRequest& request,
-                                          const shop::Settings& settings, base::Deadline deadline);
+                                          const selling::Settings& settings,
+                                          base::Deadline deadline);
 // Also adjusts the stock, and closes the withdrawals once nothing is left to refund.
 absl::StatusOr<Outcome> refund(postgres::Pool& pool, const Target& target, const RequestKey& key,
                                const RefundRequest& request, base::Deadline deadline);

@@ -210,7 +210,7 @@ TEST_F(FulfilmentStore, BookingBeyondWhatIsRefundableReducesTheBlockedRefund) {
   EXPECT_EQ(after.refunds[0].attempts.at(1).amount_minor, 2000);
   EXPECT_EQ(after.refunds[1].attempts.at(0).assigned_refund_id, "re_1");
   EXPECT_EQ(balance_of(after).refunded.gross_minor, 2599);
-  EXPECT_EQ(balance_of(after).refundable, shop::Part());
+  EXPECT_EQ(balance_of(after).refundable, selling::Part());
   EXPECT_TRUE(after.unmatched_refunds.empty());
 }
 

@@ -40,8 +40,8 @@ struct PriceTerms {
 // What an order stores for receipts and the sales export.
 struct Accounting {
   bool live = false;                         // It is paid with real money.
-  std::string seller;                        // The result of shop::encode_seller().
-  std::string tax_region, tax_jurisdiction;  // See shop::Jurisdiction.
+  std::string seller;                        // The result of selling::encode_seller().
+  std::string tax_region, tax_jurisdiction;  // See selling::Jurisdiction.
 };
 
 // One order line. The price is the catalogue price when the order was created and never changes.

@@ -1,5 +1,5 @@
 # The settings as values, prices and voucher rules. No I/O.
-bookstore_library(NAME shop_core LAYER 1
+bookstore_library(NAME selling_core LAYER 1
   HDRS payment_provider.h
        pricing/cart.h
        settings/settings.h
@@ -11,7 +11,7 @@ bookstore_library(NAME shop_core LAYER 1
   DEPS base
   EXTERNAL absl)
 
-bookstore_test(NAME shop_core_test LABELS fast pure DEPS money shop_core EXTERNAL rapidcheck
+bookstore_test(NAME selling_core_test LABELS fast pure DEPS money selling_core EXTERNAL rapidcheck
   SRCS payment_provider_test.cc
        pricing/cart_test.cc
        settings/settings_test.cc
@@ -20,7 +20,7 @@ bookstore_test(NAME shop_core_test LABELS fast pure DEPS money shop_core EXTERNA
 bookstore_library(NAME vouchers LAYER 3
   HDRS vouchers/voucher_attempts.h vouchers/voucher_store.h
   SRCS vouchers/voucher_attempts.cc vouchers/voucher_store.cc
-  DEPS base crypto postgres resilience shop_core telemetry
+  DEPS base crypto postgres resilience selling_core telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME vouchers_test LABELS fast DEPS vouchers SRCS vouchers/voucher_attempts_test.cc)

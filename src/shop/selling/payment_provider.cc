@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 constexpr auto kPaymentProviderNames =
@@ -58,4 +58,4 @@ std::optional<ChargeLimits> charge_limits(PaymentProvider provider, std::string_
   return ChargeLimits{found->min_minor, kStripeAmountMaxMinor};
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

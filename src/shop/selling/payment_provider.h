@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 // The payment provider of a shop. Stripe's test and live modes have separate data, so they count as
 // two providers.
@@ -28,4 +28,4 @@ struct ChargeLimits {
 // money/money.h are listed.
 std::optional<ChargeLimits> charge_limits(PaymentProvider provider, std::string_view currency);
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

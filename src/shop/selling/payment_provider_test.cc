@@ -6,7 +6,7 @@
 
 #include "money/money.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 TEST(PaymentProvider, NamesRoundTrip) {
@@ -46,4 +46,4 @@ TEST(PaymentProvider, EveryStripeCurrencyHasTheMinorUnitOfIso4217) {
 }
 
 }  // namespace
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -197,7 +197,7 @@ class RunnerTest : public testing::Test {
 
   // The fake executor completes no order, so the default card budget would soon be used up.
   int64_t unconfirmed_cards_max_ = 10'000;
-  shop::PaymentProvider payment_provider_ = shop::PaymentProvider::kSandbox;
+  selling::PaymentProvider payment_provider_ = selling::PaymentProvider::kSandbox;
   std::optional<Platform> platform_;
 };
 

@@ -23,8 +23,8 @@ inline constexpr char kNoDatabase[] = "host=/nowhere";
 
 // Returns settings with which an order's total is the sum of its lines, in any country and
 // currency.
-inline shop::Settings free_delivery_settings() {
-  shop::Zone zone{.name = "World", .countries = {"*"}};
+inline selling::Settings free_delivery_settings() {
+  selling::Zone zone{.name = "World", .countries = {"*"}};
   for (const char* shipping_class : {"express", "standard", "economy"})
     zone.methods.push_back({shipping_class, 1, 3, {{"*", {}}}});
   return {.seller = {"Test Books", {"Main Street 1"}, "DE", "shop@test.example"},
@@ -88,7 +88,7 @@ struct Platform {
   }
 
   static Options options(const checkout::FakeServices& services, const std::string& conninfo,
-                         const std::string& fault_server, const shop::ActiveSettings& settings) {
+                         const std::string& fault_server, const selling::ActiveSettings& settings) {
     process::Options values = configuration::options_of(configuration::kOrchestrator);
     values.set("fault-server", fault_server)
         .set("database", conninfo)
@@ -121,7 +121,7 @@ struct Platform {
   checkout::FakeServices services;
   keys::KeyRing key{keys::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock};
   process::Readiness readiness;
-  shop::ActiveSettings settings{free_delivery_settings()};
+  selling::ActiveSettings settings{free_delivery_settings()};
   telemetry::Registry metrics;
   Backends backends;
   const api::Routes routes = backends.api_routes(readiness, metrics);

@@ -25,9 +25,7 @@ class SubscriptionTest : public ApiTest {
     return begin("GET", "/v1/orders/" + (order_id.empty() ? order_id_ : order_id),
                  std::move(headers));
   }
-  ordering_routes::SubscriptionRegistry& subscriptions() {
-    return platform_->backends.subscriptions;
-  }
+  order_routes::SubscriptionRegistry& subscriptions() { return platform_->backends.subscriptions; }
   // Waits, without a timeout, until at least one request is subscribed to an order.
   void wait_for_subscription() {
     while (subscriptions().size() == 0) std::this_thread::yield();

@@ -41,7 +41,7 @@ class FlakyIntents final : public Provider {
     return std::exchange(calls_, {});
   }
 
-  shop::PaymentProvider name() const override { return provider_.name(); }
+  selling::PaymentProvider name() const override { return provider_.name(); }
   absl::StatusOr<std::optional<PaymentMethod>> read_payment_method(const std::string& id,
                                                                    IntentCall call) override {
     return provider_.read_payment_method(id, call);

@@ -14,10 +14,10 @@ namespace bookstore::payment {
 // intent_provider_contract.h checks that all three behave alike. Thread-safe.
 class InMemoryIntents final : public Provider, public ProviderLedger {
  public:
-  explicit InMemoryIntents(shop::PaymentProvider name = shop::PaymentProvider::kSandbox)
+  explicit InMemoryIntents(selling::PaymentProvider name = selling::PaymentProvider::kSandbox)
       : name_(name) {}
 
-  shop::PaymentProvider name() const override { return name_; }
+  selling::PaymentProvider name() const override { return name_; }
   absl::StatusOr<std::optional<PaymentMethod>> read_payment_method(const std::string& id,
                                                                    IntentCall call) override;
   absl::StatusOr<IntentResponse> create_intent(const NewPaymentIntent& intent,
@@ -67,7 +67,7 @@ class InMemoryIntents final : public Provider, public ProviderLedger {
                                       const std::string& key);
   PaymentIntent* find(const std::string& id);  // Requires mutex_.
 
-  const shop::PaymentProvider name_;
+  const selling::PaymentProvider name_;
   mutable std::mutex mutex_;                         // Guards the members below.
   std::vector<Entry> entries_;                       // Oldest first.
   std::map<std::string, size_t> positions_;          // In entries_, by intent id.

@@ -59,7 +59,7 @@ class IntentFixture : public PaymentFixture {
     if (!payment_method.starts_with("pm_"))
       return {order, vault_card(order, payment_method), kAmount};
     const auto reply = vault_->register_payment_method(
-        {order, {1, 0}, payment_method, std::string(shop::name_of(provider_->name())), {}},
+        {order, {1, 0}, payment_method, std::string(selling::name_of(provider_->name())), {}},
         deadline());
     EXPECT_TRUE(reply.ok()) << reply.status();
     return {order, reply.ok() ? reply->stored.token : "", kAmount};

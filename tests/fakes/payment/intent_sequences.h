@@ -74,7 +74,7 @@ class IntentSequences : public IntentFixture {
       authorise(order.call);  // A delayed call, whose reply is lost.
     } else if (roll == 3) {
       sweep();
-    } else if (roll < 7 && provider_->name() == shop::PaymentProvider::kSandbox) {
+    } else if (roll < 7 && provider_->name() == selling::PaymentProvider::kSandbox) {
       authorise(order.call, {.challenge_passed = roll != 4});
     } else {
       advance(order);

@@ -12,7 +12,7 @@ struct RefundMethods {
                 base::Random& random)
       : clock(pool.clock()),
         sandbox(sandbox_pool, random),
-        refunds(pool, shop::PaymentProvider::kSandbox, sandbox, sandbox, metrics),
+        refunds(pool, selling::PaymentProvider::kSandbox, sandbox, sandbox, metrics),
         resolver(pool, provider, sandbox) {}
 
   void add_to(rpc::Server& server) {

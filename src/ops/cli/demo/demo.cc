@@ -256,13 +256,13 @@ int run_steps(const Shop& shop, const std::vector<DemoStep>& steps, terminal::Co
                         " scenarios failed");
 }
 
-constexpr auto kSandbox = shop::PaymentProvider::kSandbox;
+constexpr auto kSandbox = selling::PaymentProvider::kSandbox;
 
 Outcome check_payments(Shop& shop, const DemoOptions& options, ShopClient& client,
                        const base::Clock& clock, base::Random& random, terminal::Console& console) {
   const auto provider = read_payment_provider(client);
   if (!provider.ok()) return mark_unavailable(provider.status());
-  if (*provider == shop::PaymentProvider::kStripeLive)
+  if (*provider == selling::PaymentProvider::kStripeLive)
     return terminal::fail("this shop uses Stripe's live mode; run the check with test keys");
   console.line(*provider == kSandbox ? "provider: the sandbox; Stripe is not contacted"
                                      : "provider: Stripe in test mode");

@@ -31,7 +31,7 @@ absl::StatusOr<std::string> buy_one_book(ShopClient& shop, const base::Clock& cl
                                          base::Random& random, base::Deadline deadline);
 
 // Returns the shop's payment provider according to GET /v1/shop.
-absl::StatusOr<shop::PaymentProvider> read_payment_provider(ShopClient& shop);
+absl::StatusOr<selling::PaymentProvider> read_payment_provider(ShopClient& shop);
 
 // Returns the steps of `demo --payments`, which pay with Stripe's test payment methods through the
 // public API. `shopper` must live in a country that the shop serves. `shop`, `clock` and `random`

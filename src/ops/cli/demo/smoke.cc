@@ -138,12 +138,12 @@ struct PaymentCheck {
 
 }  // namespace
 
-absl::StatusOr<shop::PaymentProvider> read_payment_provider(ShopClient& client) {
+absl::StatusOr<selling::PaymentProvider> read_payment_provider(ShopClient& client) {
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value body,
                              successful_body("GET /v1/shop", client.request("GET", "/v1/shop")));
-  if (text_at(body, "/payment/provider") == "sandbox") return shop::PaymentProvider::kSandbox;
-  return shop::provider_of_stripe_key(text_at(body, "/payment/publishable_key"))
-      .value_or(shop::PaymentProvider::kStripeLive);
+  if (text_at(body, "/payment/provider") == "sandbox") return selling::PaymentProvider::kSandbox;
+  return selling::provider_of_stripe_key(text_at(body, "/payment/publishable_key"))
+      .value_or(selling::PaymentProvider::kStripeLive);
 }
 
 std::vector<DemoStep> payment_steps(ShopClient& shop, const Shopper& shopper,
@@ -169,7 +169,7 @@ absl::StatusOr<std::string> buy_one_book(ShopClient& shop, const base::Clock& cl
   };
   BOOKSTORE_RETURN_IF_ERROR(retry_while_unavailable(clock, deadline, find_book).status());
   BOOKSTORE_ASSIGN_OR_RETURN(const auto provider, read_payment_provider(shop));
-  if (provider != shop::PaymentProvider::kSandbox) return "";
+  if (provider != selling::PaymentProvider::kSandbox) return "";
   const std::string body = checkout_body(make_shopper(clock, random), {book_id, 1});
   const std::string key = "smoke-" + ids::make_ulid(clock, random);
   const auto place = [&] { return successful_body("POST /v1/checkout", shop.checkout(body, key)); };

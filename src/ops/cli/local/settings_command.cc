@@ -40,9 +40,9 @@ int write_files_to_edit(const std::filesystem::path& folder,
 }
 
 int init_settings(const std::filesystem::path& folder) {
-  return write_files_to_edit(folder, shop::example_files(),
+  return write_files_to_edit(folder, selling::example_files(),
                              "edit these files, then pass '--shop-settings " +
-                                 (folder / shop::kSettingsFileName).string() + "'");
+                                 (folder / selling::kSettingsFileName).string() + "'");
 }
 
 int init_templates(const std::filesystem::path& folder) {
@@ -75,8 +75,8 @@ void add_template_commands(CommandLine& line, CLI::App* settings) {
   check->footer("If invalid, the exit code is 1 and the error names the file and the cause.");
 }
 
-std::string delivery_price_text(const std::string& currency, const shop::DeliveryPrice& price) {
-  if (currency == shop::kAllOthers)
+std::string delivery_price_text(const std::string& currency, const selling::DeliveryPrice& price) {
+  if (currency == selling::kAllOthers)
     return price.price_minor == 0
                ? "any currency free"
                : absl::StrCat("any currency ", price.price_minor, " minor units");
@@ -89,9 +89,9 @@ std::string delivery_price_text(const std::string& currency, const shop::Deliver
 }
 
 // Prints one row for each combination of start time, bindings and rate.
-void print_tax_rates(const shop::Settings& settings, terminal::Console& console) {
+void print_tax_rates(const selling::Settings& settings, terminal::Console& console) {
   std::map<std::tuple<base::WallMs, std::string, int32_t>, std::vector<std::string>> places;
-  for (const shop::TaxRate& rate : settings.tax_rates) {
+  for (const selling::TaxRate& rate : settings.tax_rates) {
     const std::string bindings = rate.bindings.empty() ? "all" : absl::StrJoin(rate.bindings, ", ");
     std::string place = rate.region.empty() ? rate.country : rate.country + "-" + rate.region;
     if (!rate.name.empty()) place += " " + rate.name;
@@ -110,10 +110,10 @@ void print_tax_rates(const shop::Settings& settings, terminal::Console& console)
   console.table({"valid from", "bindings", "tax", "places"}, rows);
 }
 
-void print_settings(const shop::Settings& settings, terminal::Console& console) {
+void print_settings(const selling::Settings& settings, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
-  for (const shop::Zone& zone : settings.zones) {
-    for (const shop::DeliveryMethod& method : zone.methods) {
+  for (const selling::Zone& zone : settings.zones) {
+    for (const selling::DeliveryMethod& method : zone.methods) {
       std::vector<std::string> prices;
       for (auto price = method.prices.rbegin(); price != method.prices.rend(); ++price)
         prices.push_back(delivery_price_text(price->first, price->second));
@@ -130,11 +130,11 @@ void print_settings(const shop::Settings& settings, terminal::Console& console) 
   console.line(absl::StrCat("seller: ", settings.seller.name, "; prices ",
                             settings.prices_include_tax ? "include" : "exclude", " tax; time zone ",
                             settings.time_zone));
-  for (const std::string_view id : shop::kLegalPageIds) {
+  for (const std::string_view id : selling::kLegalPageIds) {
     const auto page = settings.legal_pages.find(std::string(id));
     std::vector<std::string> languages;
     if (page != settings.legal_pages.end())
-      for (const shop::LegalText& text : page->second) languages.push_back(text.language);
+      for (const selling::LegalText& text : page->second) languages.push_back(text.language);
     console.line(std::string(id) + ": " +
                  (languages.empty() ? "missing" : absl::StrJoin(languages, ", ")));
   }
@@ -143,10 +143,11 @@ void print_settings(const shop::Settings& settings, terminal::Console& console) 
 int check_settings(const SettingsCheckOptions& options, bool as_json) {
   const base::WallMs now_ms = base::SystemClock().wall_ms();
   const std::filesystem::path file = options.file.empty() ? "." : options.file;
-  const auto settings = shop::read_settings(file, shop::PaymentProvider::kSandbox, now_ms);
+  const auto settings = selling::read_settings(file, selling::PaymentProvider::kSandbox, now_ms);
   const absl::Status live =
-      settings.ok() ? shop::read_settings(file, shop::PaymentProvider::kStripeLive, now_ms).status()
-                    : settings.status();
+      settings.ok()
+          ? selling::read_settings(file, selling::PaymentProvider::kStripeLive, now_ms).status()
+          : settings.status();
   const absl::Status& result = options.live ? live : settings.status();
   terminal::Console console(stdout);
   if (as_json) {

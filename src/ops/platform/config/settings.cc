@@ -164,7 +164,7 @@ std::string selling_value(const Settings& settings, std::string_view name) {
   return found == settings.end() ? "" : found->second.front();
 }
 
-absl::StatusOr<shop::PaymentProvider> configured_provider(const Settings& settings) {
+absl::StatusOr<selling::PaymentProvider> configured_provider(const Settings& settings) {
   const std::string name = selling_value(settings, "payment-provider");
   const auto is_for_stripe = [](const auto& setting) {
     return setting.first.starts_with("stripe-");
@@ -173,7 +173,7 @@ absl::StatusOr<shop::PaymentProvider> configured_provider(const Settings& settin
     return absl::InvalidArgumentError(
         "Stripe's options have no effect on the sandbox, which charges no card; pass "
         "'--payment-provider stripe' or '--payment-provider sandbox'");
-  if (name != "stripe") return shop::PaymentProvider::kSandbox;
+  if (name != "stripe") return selling::PaymentProvider::kSandbox;
   if (!settings.contains("stripe-publishable-key") || !settings.contains("stripe-secret-key-file"))
     return absl::InvalidArgumentError(
         "'--payment-provider stripe' needs --stripe-publishable-key and --stripe-secret-key-file");
@@ -181,11 +181,12 @@ absl::StatusOr<shop::PaymentProvider> configured_provider(const Settings& settin
     BOOKSTORE_RETURN_IF_ERROR(read_secret_file(settings, "stripe-webhook-secret-file").status());
   BOOKSTORE_ASSIGN_OR_RETURN(std::string key, read_secret_file(settings, "stripe-secret-key-file"));
   absl::StripAsciiWhitespace(&key);
-  const auto provider = shop::provider_of_stripe_key(key);
+  const auto provider = selling::provider_of_stripe_key(key);
   if (!provider || key.starts_with("pk_"))
     return absl::InvalidArgumentError(
         "--stripe-secret-key-file: the file must contain one key that starts with sk_ or rk_");
-  if (provider != shop::provider_of_stripe_key(selling_value(settings, "stripe-publishable-key")))
+  if (provider !=
+      selling::provider_of_stripe_key(selling_value(settings, "stripe-publishable-key")))
     return absl::InvalidArgumentError(
         "one of --stripe-publishable-key and --stripe-secret-key-file is for Stripe's test mode "
         "and "
@@ -209,14 +210,15 @@ absl::StatusOr<std::string> read_secret_file(const Settings& settings, std::stri
 }
 
 absl::StatusOr<std::string> check_selling_options(const Settings& settings, base::WallMs now_ms) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const shop::PaymentProvider provider, configured_provider(settings));
+  BOOKSTORE_ASSIGN_OR_RETURN(const selling::PaymentProvider provider,
+                             configured_provider(settings));
   if (settings.contains("smtp-password-file"))
     BOOKSTORE_RETURN_IF_ERROR(read_secret_file(settings, "smtp-password-file").status());
   const std::string file = selling_value(settings, "shop-settings");
-  BOOKSTORE_ASSIGN_OR_RETURN(const shop::Settings shop,
-                             shop::read_settings(file, provider, now_ms));
-  return absl::StrCat(provider == shop::PaymentProvider::kStripeLive ? "Stripe, live mode"
-                      : provider == shop::PaymentProvider::kStripeTest
+  BOOKSTORE_ASSIGN_OR_RETURN(const selling::Settings shop,
+                             selling::read_settings(file, provider, now_ms));
+  return absl::StrCat(provider == selling::PaymentProvider::kStripeLive ? "Stripe, live mode"
+                      : provider == selling::PaymentProvider::kStripeTest
                           ? "Stripe, test mode (no real money)"
                           : "sandbox (no real money)",
                       shop.example ? ", with the example settings" : ", for " + shop.seller.name);
@@ -229,7 +231,7 @@ bool lacks_backup(const Settings& settings) {
 
 bool is_live_mode(const Settings& settings) {
   const auto provider = configured_provider(settings);
-  return provider.ok() && *provider == shop::PaymentProvider::kStripeLive;
+  return provider.ok() && *provider == selling::PaymentProvider::kStripeLive;
 }
 
 }  // namespace bookstore::platform

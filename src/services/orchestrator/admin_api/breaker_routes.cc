@@ -203,7 +203,7 @@ api::Result set_breaker(const Breakers& breakers, api::Call& call) {
   const auto target = target_of(call.request(), breakers.policies);
   const auto mode = failure_policy::mode_from_text(call.path("mode"));
   if (!target || !mode) return api::problem("no_such_breaker", breaker_choices(breakers.policies));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto action, ordering_routes::read_action(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto action, order_routes::read_action(call));
   const absl::Status stored =
       breakers.forced.set(*target, {*mode, action.by, action.reason}, call.deadline());
   telemetry::log(telemetry::Level::kWarning, "operator_action",

@@ -34,8 +34,8 @@ api::JsonResult list_audit_log(api::Call& call) {
 }
 
 absl::StatusOr<orders::Order> requested_order(orders::Store& store, const api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, ordering_routes::order_id_of(call));
-  return ordering_routes::or_no_such_order(store.read(order_id, call.deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, order_routes::order_id_of(call));
+  return order_routes::or_no_such_order(store.read(order_id, call.deadline()));
 }
 
 constexpr api::Route kListOrderAttempts{
@@ -127,7 +127,7 @@ json::Object log_line_json(const LogLine& line) {
 }
 
 json::Object attempt_json(const orders::AbandonedAttempt& attempt) {
-  json::Object timeline = ordering_routes::timeline_json(
+  json::Object timeline = order_routes::timeline_json(
       {}, {.checked_attempt = attempt.attempt, .timeline = attempt.timeline});
   return {{"attempt", attempt.attempt},
           {"events", std::move(timeline.at("events"))},

@@ -97,8 +97,8 @@ constexpr api::Route kGetOrderFraud{
 };
 
 api::DeferredResult show_assessment(rpc::Client& fraud, orders::Store& orders, api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, ordering_routes::order_id_of(call));
-  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::require_order(orders, call, order_id));
+  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, order_routes::order_id_of(call));
+  BOOKSTORE_RETURN_IF_ERROR(order_routes::require_order(orders, call, order_id));
   contracts::fraud::GetAssessmentRequest request;
   request.set_order_id(order_id.value);
   return call_fraud(fraud, call, contracts::fraud::kGetAssessment, request, [](const auto& reply) {
@@ -166,14 +166,13 @@ json::Object label_report(const PutLabelsReply& reply, bool dry_run) {
 }
 
 api::DeferredResult set_label(rpc::Client& fraud, api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, ordering_routes::order_id_of(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, order_routes::order_id_of(call));
   PutLabelsRequest request;
   contracts::fraud::Label& label = *request.add_labels()->mutable_label();
   label.set_order_id(order_id.value);
-  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::read_body_fields(
+  BOOKSTORE_RETURN_IF_ERROR(order_routes::read_body_fields(
       call, [&](checkout::FieldReader& reader) { read_label_fields(reader, label); }));
-  BOOKSTORE_RETURN_IF_ERROR(
-      ordering_routes::complete_labels(call.pool(), call.token().name, request));
+  BOOKSTORE_RETURN_IF_ERROR(order_routes::complete_labels(call.pool(), call.token().name, request));
   const auto report = [](const PutLabelsReply& reply) -> api::JsonResult {
     if (!reply.errors().empty()) return label_problem(reply.errors(0));
     return label_report(reply, /*dry_run=*/false);
@@ -197,7 +196,7 @@ constexpr api::Route kWithdrawFraudLabel{
 };
 
 api::DeferredResult withdraw_label(rpc::Client& fraud, api::Call& call) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, ordering_routes::order_id_of(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(const ids::OrderId order_id, order_routes::order_id_of(call));
   contracts::fraud::WithdrawLabelRequest request;
   request.set_order_id(order_id.value);
   return call_fraud(fraud, call, contracts::fraud::kWithdrawLabel, request,
@@ -265,7 +264,7 @@ api::DeferredResult import_labels(rpc::Client& fraud, api::Call& call) {
   if (!file.ok()) return api::problem("validation_failed", base::view(file.status().message()));
   file->request.set_dry_run(dry_run);
   BOOKSTORE_RETURN_IF_ERROR(
-      ordering_routes::complete_labels(call.pool(), call.token().name, file->request));
+      order_routes::complete_labels(call.pool(), call.token().name, file->request));
   if (file->request.ByteSizeLong() > kLabelRequestBytesMax)
     return api::problem("validation_failed", "the file has too many labels; split it");
   const auto report = [lines = std::move(file->lines),
@@ -371,7 +370,7 @@ api::DeferredResult put_list_entry(rpc::Client& fraud, api::Call& call) {
   request.set_list(*list);
   request.set_subject(*subject);
   BOOKSTORE_RETURN_IF_ERROR(
-      ordering_routes::read_body_fields(call, [&](checkout::FieldReader& reader) {
+      order_routes::read_body_fields(call, [&](checkout::FieldReader& reader) {
         read_list_entry_fields(reader, call.clock().wall_ms(), request);
         request.set_created_by(call.token().name);
       }));

@@ -73,7 +73,7 @@ std::string status_signature(const json::Object& cluster) {
   return signature;
 }
 
-json::Object second_json(const ordering_routes::CheckoutStats::Snapshot& stats,
+json::Object second_json(const order_routes::CheckoutStats::Snapshot& stats,
                          const absl::StatusOr<orders::WaitingOrders>& waiting) {
   json::Object second = {{"window_ms", stats.window_ms},
                          {"accepted", stats.accepted},

@@ -38,7 +38,7 @@ class StatusStream {
     executor_client::Client& executor;
     LeaderHistory& leaders;
     const BackupMonitor& backup;
-    ordering_routes::CheckoutStats& checkout_stats;
+    order_routes::CheckoutStats& checkout_stats;
     const failure_policy::ActivePolicy& policies;
     const process::Readiness& readiness;
     const operators::Access* operator_access;  // Null if the admin routes are disabled.

@@ -84,7 +84,7 @@ TEST_F(StatusStreamTest, RecordsHistoryWithoutViewers) {
 
 TEST(CheckoutStats, CountsResponsesSincePreviousSnapshot) {
   base::SystemClock clock;
-  ordering_routes::CheckoutStats stats(clock);
+  order_routes::CheckoutStats stats(clock);
   const auto record = [&](int status) {
     stats.wrap([status](const auto& response) { EXPECT_EQ(response.status, status); })(
         {.status = status});

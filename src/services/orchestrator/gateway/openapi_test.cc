@@ -264,11 +264,10 @@ TEST(OpenApi, OrderMatchesSchema) {
 }
 
 TEST(OpenApi, AdminOrderMatchesSchema) {
-  const json::Object shown =
-      ordering_routes::operator_json({}, absl::UnavailableError("unavailable"));
+  const json::Object shown = order_routes::operator_json({}, absl::UnavailableError("unavailable"));
   EXPECT_THAT(keys(shown.at("operator")),
               ContainerEq(keys(schema("OperatorView").at("properties"))));
-  EXPECT_THAT(keys(ordering_routes::listed_json({})),
+  EXPECT_THAT(keys(order_routes::listed_json({})),
               ContainerEq(keys(schema("ListedOrder").at("properties"))));
 }
 

@@ -25,7 +25,7 @@ absl::StatusOr<Authorisation> Authoriser::authorise(const AuthoriseCall& call,
                                                     base::Deadline deadline) {
   BOOKSTORE_RETURN_IF_ERROR(
       validate_request(Phase::kPrepare, 1, {{call.order_id, call.token, call.amount, {}}}));
-  if (options.challenge_passed && provider_.name() != shop::PaymentProvider::kSandbox)
+  if (options.challenge_passed && provider_.name() != selling::PaymentProvider::kSandbox)
     return absl::InvalidArgumentError("sandbox_challenge needs the sandbox provider");
   if (!begin_turn(call.order_id, before_write(deadline, clock_)))
     return Authorisation{AuthorisationStatus::kPending};

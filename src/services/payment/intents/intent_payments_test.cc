@@ -61,7 +61,7 @@ class IntentPaymentsTest : public IntentFixture {
   }
 
   std::unique_ptr<FlakyIntents> flaky_;
-  InMemoryIntents stripe_{shop::PaymentProvider::kStripeTest};
+  InMemoryIntents stripe_{selling::PaymentProvider::kStripeTest};
 };
 
 TEST_F(IntentPaymentsTest, SandboxSatisfiesContract) {

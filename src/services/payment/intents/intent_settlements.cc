@@ -23,8 +23,8 @@ absl::StatusOr<Provider*> IntentSettlements::provider_for(const ProviderTask& ta
   if (task.provider == sandbox_.name() && task.action == ProviderAction::kCancelAndVoid)
     return &sandbox_;
   return absl::FailedPreconditionError(absl::StrCat(
-      "the payment belongs to the provider ", std::string(shop::name_of(task.provider)),
-      ", but this process uses ", std::string(shop::name_of(configured_.name()))));
+      "the payment belongs to the provider ", std::string(selling::name_of(task.provider)),
+      ", but this process uses ", std::string(selling::name_of(configured_.name()))));
 }
 
 absl::StatusOr<std::vector<StepResult>> IntentSettlements::run(const std::string& order_id,

@@ -104,11 +104,11 @@ absl::Status IntentSweeper::sweep_due_rows(base::Deadline deadline) {
   std::optional<std::string> instance;
   if (config_.ledger_check != nullptr) instance = config_.ledger_check->passed_instance();
   while (!task_.stop_requested() && !last_claim.passed(clock)) {
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto rows,
-        pool_.query(kClaimDueRows,
-                    {shop::name_of(provider_), kSettlementBackoffMaxMs, config_.rows_max, instance},
-                    deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                               pool_.query(kClaimDueRows,
+                                           {selling::name_of(provider_), kSettlementBackoffMaxMs,
+                                            config_.rows_max, instance},
+                                           deadline));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto order_ids, postgres::all<std::string>(rows));
     if (!order_ids.empty()) BOOKSTORE_RETURN_IF_ERROR(payments_.sweep(order_ids, deadline));
     if (order_ids.size() < config_.rows_max) break;
@@ -162,14 +162,14 @@ void IntentSweeper::export_metrics(telemetry::Registry& metrics) const {
       &Backlog::foreign_captures);
 }
 
-absl::Status check_provider_switch(postgres::Pool& pool, shop::PaymentProvider provider,
+absl::Status check_provider_switch(postgres::Pool& pool, selling::PaymentProvider provider,
                                    base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kOtherProviders, {shop::name_of(provider)}, deadline));
+                             pool.query(kOtherProviders, {selling::name_of(provider)}, deadline));
   if (rows.empty()) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto other, postgres::one<OtherProvider>(rows));
   return absl::FailedPreconditionError(absl::StrCat(
-      "cannot use the payment provider ", std::string(shop::name_of(provider)), ": ",
+      "cannot use the payment provider ", std::string(selling::name_of(provider)), ": ",
       other.provider, " has unfinished payments (", other.payments, ", such as that of ",
       other.order_id,
       "); start the shop with the previous --payment-provider and keys, decide or abort those "

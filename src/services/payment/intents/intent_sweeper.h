@@ -54,7 +54,7 @@ class IntentSweeper {
 
   postgres::Pool& pool_;
   const Config config_;
-  const shop::PaymentProvider provider_;
+  const selling::PaymentProvider provider_;
   // Has threads of its own, so that a backlog cannot delay the coordinator's captures.
   Payments payments_;
   mutable std::mutex mutex_;  // Guards backlog_.
@@ -64,7 +64,7 @@ class IntentSweeper {
 
 // Returns FAILED_PRECONDITION if a provider other than `provider` has unfinished payments, except
 // for sandbox payments that can only be aborted. Blocks on the database.
-absl::Status check_provider_switch(postgres::Pool& pool, shop::PaymentProvider provider,
+absl::Status check_provider_switch(postgres::Pool& pool, selling::PaymentProvider provider,
                                    base::Deadline deadline);
 
 }  // namespace bookstore::payment

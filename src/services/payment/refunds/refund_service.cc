@@ -90,7 +90,7 @@ void add_refund_methods(rpc::Server& server, Refunds& refunds, SandboxRefunds& s
       wire::kSimulateSandboxEvent,
       [&refunds, &sandbox](rpc::ServerCall& call, const wire::SimulateSandboxEventRequest& request)
           -> absl::StatusOr<wire::SimulateSandboxEventReply> {
-        if (refunds.provider_name() != shop::PaymentProvider::kSandbox)
+        if (refunds.provider_name() != selling::PaymentProvider::kSandbox)
           return absl::FailedPreconditionError("the payment provider is not the sandbox");
         BOOKSTORE_RETURN_IF_ERROR(simulate_event(sandbox, request, call.deadline()));
         return wire::SimulateSandboxEventReply();

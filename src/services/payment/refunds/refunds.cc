@@ -94,8 +94,8 @@ absl::StatusOr<RefundState> Refunds::sync(const std::string& order_id, RefundAtt
                              pool_.query(kReadCommittedPayment, {order_id}, deadline));
   if (rows.empty()) return absl::FailedPreconditionError("the order has no captured payment");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto paid, postgres::one<CommittedPayment>(rows));
-  const auto paid_with = shop::parse_payment_provider(paid.provider);
-  RefundProvider* provider = paid_with == shop::PaymentProvider::kSandbox ? &sandbox_ : nullptr;
+  const auto paid_with = selling::parse_payment_provider(paid.provider);
+  RefundProvider* provider = paid_with == selling::PaymentProvider::kSandbox ? &sandbox_ : nullptr;
   if (paid_with == provider_name_) provider = &provider_;
   const RefundTask task{.payment = {order_id, paid.intent_id},
                         .captured_minor = paid.captured_minor,

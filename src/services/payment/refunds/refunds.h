@@ -15,7 +15,7 @@ class Refunds {
  public:
   // `provider` is the configured provider, and `provider_name` its name. `sandbox` refunds the
   // sandbox's payments, also after a change to Stripe. All must outlive this object.
-  Refunds(postgres::Pool& pool, shop::PaymentProvider provider_name, RefundProvider& provider,
+  Refunds(postgres::Pool& pool, selling::PaymentProvider provider_name, RefundProvider& provider,
           RefundProvider& sandbox, telemetry::Registry& metrics)
       : pool_(pool),
         provider_name_(provider_name),
@@ -29,7 +29,7 @@ class Refunds {
   absl::StatusOr<RefundState> sync(const std::string& order_id, RefundAttempts requested,
                                    base::Deadline deadline, int64_t charged_back_minor = 0);
 
-  shop::PaymentProvider provider_name() const { return provider_name_; }
+  selling::PaymentProvider provider_name() const { return provider_name_; }
 
  private:
   absl::Status transact(const std::string& order_id, const ChangeAttempts& change,
@@ -38,7 +38,7 @@ class Refunds {
                       const RefundAttempts& after);
 
   postgres::Pool& pool_;
-  const shop::PaymentProvider provider_name_;
+  const selling::PaymentProvider provider_name_;
   RefundProvider& provider_;
   RefundProvider& sandbox_;
   telemetry::Registry& metrics_;

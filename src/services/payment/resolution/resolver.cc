@@ -62,7 +62,7 @@ absl::StatusOr<ResolveRejection> Resolver::resolve(const std::string& order_id,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kReadResolvable, {order_id}, deadline));
   if (rows.empty()) return nothing_to_resolve();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto row, postgres::one<ResolvablePayment>(rows));
-  if (row.provider != shop::name_of(provider_.name()))
+  if (row.provider != selling::name_of(provider_.name()))
     return ResolveRejection{"other_provider", "The payment belongs to " + row.provider + "."};
   const IntentCall call{deadline, Priority::kSettlement};
   CapturedPayment captured{{order_id, row.intent_id}, row.sold, row.amount_minor};

@@ -2,13 +2,13 @@
 bookstore_library(NAME stripe_core LAYER 4
   HDRS account_health.h rate_limiter.h requests.h responses.h
   SRCS account_health.cc rate_limiter.cc requests.cc responses.cc
-  DEPS base http ids json payment_core shop_core
+  DEPS base http ids json payment_core selling_core
   EXTERNAL absl)
 
 bookstore_library(NAME stripe LAYER 5
   HDRS client.h stripe_config.h stripe_options.h stripe_provider.h
   SRCS client.cc stripe_options.cc stripe_provider.cc
-  DEPS base crypto http keys payment_core process_core shop_core stripe_core telemetry
+  DEPS base crypto http keys payment_core process_core selling_core stripe_core telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME stripe_test DEPS configuration payment_intent_contract stripe

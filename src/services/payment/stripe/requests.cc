@@ -56,7 +56,8 @@ absl::StatusOr<Request> create_request(const NewPaymentIntent& intent, const std
   BOOKSTORE_RETURN_IF_ERROR(check_id(intent.payment_method_id, "pm_"));
   BOOKSTORE_RETURN_IF_ERROR(check_idempotency_key(key));
   const money::Money& amount = intent.amount;
-  const auto limits = shop::charge_limits(shop::PaymentProvider::kStripeLive, amount.currency);
+  const auto limits =
+      selling::charge_limits(selling::PaymentProvider::kStripeLive, amount.currency);
   if (!limits || amount.minor < limits->min_minor || amount.minor > limits->max_minor)
     return absl::InvalidArgumentError("Stripe cannot charge " + money::format_money(amount));
   std::string form;

@@ -27,7 +27,7 @@ struct Request {
 bool is_valid_id(std::string_view id, std::string_view prefix);
 
 absl::StatusOr<Request> read_payment_method_request(const std::string& id);
-// Also refuses a currency or an amount outside shop::charge_limits().
+// Also refuses a currency or an amount outside selling::charge_limits().
 absl::StatusOr<Request> create_request(const NewPaymentIntent& intent, const std::string& shop_id,
                                        const std::string& key);
 // Expands the latest charge, which has the refunded amount.

@@ -11,7 +11,7 @@ namespace bookstore::payment::stripe {
 
 // How to reach a Stripe account. read_config() (stripe_options.h) returns a valid one.
 struct Config {
-  shop::PaymentProvider mode = shop::PaymentProvider::kStripeTest;
+  selling::PaymentProvider mode = selling::PaymentProvider::kStripeTest;
   crypto::Secret secret_key;
   std::string api_url;  // Without "/v1" and without a trailing slash.
   std::string shop_id;

@@ -25,7 +25,7 @@ TEST(StripeContract, DISABLED_AdapterBehavesLikeTheSandbox) {
   ASSERT_EQ(configuration::check_stripe_url(options.text("stripe-api-url")), "");
   auto config = read_config(options);
   ASSERT_TRUE(config.ok()) << config.status();
-  ASSERT_EQ((*config)->mode, shop::PaymentProvider::kStripeTest);
+  ASSERT_EQ((*config)->mode, selling::PaymentProvider::kStripeTest);
   const base::SystemClock clock;
   base::SystemRandom random;
   telemetry::Registry metrics;

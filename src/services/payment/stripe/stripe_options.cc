@@ -38,13 +38,14 @@ absl::StatusOr<std::optional<Config>> read_config(const process::Options& option
   BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret text, keys::read_key_text(secret_key_file));
   const std::string_view key =
       base::view(absl::StripAsciiWhitespace(base::absl_view(text.reveal())));
-  const auto mode = shop::provider_of_stripe_key(key);
+  const auto mode = selling::provider_of_stripe_key(key);
   if (!mode || key.starts_with("pk_")) return key_file_error(secret_key_file, key);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto url,
                              http::parse_public_url(options.text("stripe-api-url")));
   const int64_t rate = options.integer("stripe-requests-per-second");
-  const int64_t default_rate =
-      mode == shop::PaymentProvider::kStripeLive ? kLiveRequestsPerSecond : kTestRequestsPerSecond;
+  const int64_t default_rate = mode == selling::PaymentProvider::kStripeLive
+                                   ? kLiveRequestsPerSecond
+                                   : kTestRequestsPerSecond;
   return std::optional(Config{.mode = *mode,
                               .secret_key = crypto::Secret(key),
                               .api_url = url.text(),

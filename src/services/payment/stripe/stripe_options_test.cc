@@ -29,7 +29,7 @@ class StripeOptionsTest : public ::testing::Test {
 TEST_F(StripeOptionsTest, KeySelectsModeAndRate) {
   const Config config = load(" rk_live_1a\r\n").value().value();
   EXPECT_EQ(config.secret_key.reveal(), "rk_live_1a");
-  EXPECT_EQ(config.mode, shop::PaymentProvider::kStripeLive);
+  EXPECT_EQ(config.mode, selling::PaymentProvider::kStripeLive);
   EXPECT_EQ(config.requests_per_second, 80);
   EXPECT_EQ(load("sk_test_1a").value()->requests_per_second, 20);
 }

@@ -41,7 +41,7 @@ class StripeProvider final : public Provider,
   StripeProvider(Config config, const base::Clock& clock, telemetry::Registry& metrics);
   ~StripeProvider() override;
 
-  shop::PaymentProvider name() const override { return mode_; }
+  selling::PaymentProvider name() const override { return mode_; }
   absl::StatusOr<std::optional<PaymentMethod>> read_payment_method(const std::string& id,
                                                                    IntentCall call) override;
   absl::StatusOr<IntentResponse> create_intent(const NewPaymentIntent& intent,
@@ -83,9 +83,9 @@ class StripeProvider final : public Provider,
   absl::StatusOr<IntentPage> list(const absl::StatusOr<Request>& request, IntentCall call);
   absl::StatusOr<ProviderOperationPage> list_refund_operations(const ReversalQuery& query,
                                                                base::Deadline deadline);
-  bool is_live() const { return mode_ == shop::PaymentProvider::kStripeLive; }
+  bool is_live() const { return mode_ == selling::PaymentProvider::kStripeLive; }
 
-  const shop::PaymentProvider mode_;
+  const selling::PaymentProvider mode_;
   const std::string shop_id_;
   const base::Clock& clock_;
   const std::unique_ptr<Client> client_;

@@ -4,5 +4,5 @@ bookstore_library(NAME catalogue_routes LAYER 5
   SRCS book_json.cc book_record.cc book_routes.cc book_search.cc edit_routes.cc exclusion_routes.cc import_routes.cc
        page_html.cc recommendation_routes.cc stale_cache.cc stock_list_route.cc storefront.cc
   DEPS api base catalogue catalogue_core catalogue_files checkout checkout_core contracts covers covers_core crypto
-       http ids json markup money postgres rpc shop_core telemetry
+       http ids json markup money postgres rpc selling_core telemetry
   EXTERNAL absl)

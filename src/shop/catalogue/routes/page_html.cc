@@ -249,14 +249,14 @@ json::Value book_structured_data(const Site& site, const catalogue::Book& book,
   return data;
 }
 
-const shop::LegalText& select_legal_text(const std::vector<shop::LegalText>& texts,
-                                         const http::Request& request) {
+const selling::LegalText& select_legal_text(const std::vector<selling::LegalText>& texts,
+                                            const http::Request& request) {
   std::vector<std::string> languages;
   languages.reserve(texts.size());
-  for (const shop::LegalText& text : texts) languages.push_back(text.language);
+  for (const selling::LegalText& text : texts) languages.push_back(text.language);
   for (const auto& wanted :
        {request.query_value("language"), http::preferred_language(request.headers, languages)}) {
-    const auto found = std::ranges::find(texts, wanted.value_or(""), &shop::LegalText::language);
+    const auto found = std::ranges::find(texts, wanted.value_or(""), &selling::LegalText::language);
     if (found != texts.end()) return *found;
   }
   return texts.front();
@@ -266,7 +266,7 @@ std::string legal_message(const PageSettings& settings, const std::string& key) 
   return markup::escape(settings.message(key));
 }
 
-std::string seller_html(const PageSettings& settings, const shop::Seller& seller) {
+std::string seller_html(const PageSettings& settings, const selling::Seller& seller) {
   std::string html = absl::StrCat("<h2>", legal_message(settings, "static.legal.seller"),
                                   "</h2>\n<address>", markup::escape(seller.name));
   for (const std::string& line : seller.address) html += "<br>" + markup::escape(line);
@@ -365,8 +365,8 @@ std::string render_html(const std::string& html_template, const PageSettings& se
             text_element("p", page.needs_script ? settings.message("static.script") : "")}});
 }
 
-std::vector<std::string> legal_page_ids(const shop::Settings& shop) {
-  std::vector<std::string> ids(shop::kLegalPageIds.begin(), shop::kLegalPageIds.end());
+std::vector<std::string> legal_page_ids(const selling::Settings& shop) {
+  std::vector<std::string> ids(selling::kLegalPageIds.begin(), selling::kLegalPageIds.end());
   std::erase_if(ids, [&](const std::string& id) { return !shop.legal_pages.contains(id); });
   return ids;
 }
@@ -375,11 +375,11 @@ std::string legal_page_path(const std::string& id) {
   return "/legal/" + id;
 }
 
-std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const shop::Settings& shop,
+std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const selling::Settings& shop,
                                         const std::string& id, const http::Request& request) {
   const auto page = shop.legal_pages.find(id);
   if (page == shop.legal_pages.end()) return std::nullopt;
-  const shop::LegalText& text = select_legal_text(page->second, request);
+  const selling::LegalText& text = select_legal_text(page->second, request);
   const std::string& base = settings.site.url.base_path;
   std::string html = text.html.starts_with("<h1>")
                          ? ""
@@ -389,7 +389,7 @@ std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const shop
   for (const std::string& other : legal_page_ids(shop))
     html += legal_link(base + legal_page_path(other), legal_message(settings, "legal." + other),
                        other == id);
-  for (const shop::LegalText& other : page->second) {
+  for (const selling::LegalText& other : page->second) {
     if (&other == &text) continue;
     html += legal_link(base + legal_page_path(id) + "?language=" + other.language,
                        legal_message(settings, "static.legal.translation") + " " +

@@ -30,7 +30,7 @@ struct PageSettings {
   Site site;             // With an origin.
   std::string language;  // Of `messages`.
   const Messages& messages;
-  const shop::Appearance& appearance;
+  const selling::Appearance& appearance;
 
   // Returns the message, or an empty string if there is none.
   std::string message(const std::string& key) const;
@@ -72,14 +72,14 @@ HtmlPage notice_html(const PageSettings& settings, const std::string& key);
 
 // Returns the ids of the legal pages (imprint, terms, privacy and returns) that the owner has
 // written, in the order of their links.
-std::vector<std::string> legal_page_ids(const shop::Settings& shop);
+std::vector<std::string> legal_page_ids(const selling::Settings& shop);
 
 // Returns the path of a legal page, without the base path.
 std::string legal_page_path(const std::string& id);
 
 // Returns the owner's text, the seller's contact and links to the other pages, or nullopt if there
 // is no such page. The query parameter `language`, or else Accept-Language, selects a translation.
-std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const shop::Settings& shop,
+std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const selling::Settings& shop,
                                         const std::string& id, const http::Request& request);
 
 // Replaces {{language}}, {{name}}, {{logo}}, {{base}}, {{head}} and {{content}} in `html_template`.

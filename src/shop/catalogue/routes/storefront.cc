@@ -87,7 +87,7 @@ class PageResponder {
     response.headers.set("Content-Type", "text/html; charset=utf-8");
     response.headers.set("Vary", "Accept-Language");
     // A shopper reaches the checkout from any page of the shop without loading a new document.
-    if (storefront_.payment_provider != shop::PaymentProvider::kSandbox &&
+    if (storefront_.payment_provider != selling::PaymentProvider::kSandbox &&
         !pattern.starts_with("/console"))
       allow_stripe(response);
     if (const auto& colour = shop_->appearance.colour) {
@@ -114,7 +114,7 @@ class PageResponder {
   const Storefront& storefront_;
   const WebPages& pages_;
   const http::Request& request_;
-  const std::shared_ptr<const shop::Settings> shop_ = storefront_.settings.current();
+  const std::shared_ptr<const selling::Settings> shop_ = storefront_.settings.current();
   const PageSettings settings_;
 };
 
@@ -378,7 +378,7 @@ constexpr api::Route kLogo{
 };
 http::Response get_logo(const Storefront& storefront, api::Call& call) {
   const auto settings = storefront.settings.current();
-  const std::optional<shop::Logo>& logo = settings->appearance.logo;
+  const std::optional<selling::Logo>& logo = settings->appearance.logo;
   if (!logo) return http::text_response(404, "The shop has no logo.\n");
   http::Response response = http::text_response(200, logo->bytes, logo->content_type);
   // An SVG file that is opened as a page must not run scripts in the shop's origin.

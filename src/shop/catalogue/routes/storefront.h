@@ -25,9 +25,9 @@ struct WebPages {
 // What the pages depend on besides the catalogue. The functions that add routes copy it.
 struct Storefront {
   Site site;
-  http::TrustedProxies trusted_proxies;  // Peers whose X-Forwarded-Proto is trusted.
-  const shop::ActiveSettings& settings;  // Must outlive the server.
-  shop::PaymentProvider payment_provider;
+  http::TrustedProxies trusted_proxies;     // Peers whose X-Forwarded-Proto is trusted.
+  const selling::ActiveSettings& settings;  // Must outlive the server.
+  selling::PaymentProvider payment_provider;
 };
 
 // Adds the web pages (docs/adr/0086), of which the home page and the book pages contain data from

@@ -61,7 +61,7 @@ class StorefrontTest : public ApiTest {
     return json::parse(between(page.body, "ld+json\">", "</script>").at(0)).value();
   }
 
-  shop::PaymentProvider provider_ = shop::PaymentProvider::kSandbox;
+  selling::PaymentProvider provider_ = selling::PaymentProvider::kSandbox;
 };
 
 TEST_F(StorefrontTest, BookPageDescribesTheBookAndItsOffer) {
@@ -94,7 +94,7 @@ TEST_F(StorefrontTest, BookPageDescribesTheBookAndItsOffer) {
 }
 
 TEST_F(StorefrontTest, WithStripeShopPagesAllowItsSourcesAndTheConsoleDoesNot) {
-  provider_ = shop::PaymentProvider::kStripeTest;
+  provider_ = selling::PaymentProvider::kStripeTest;
   start({"Bookstore"});
   EXPECT_EQ(get("/cart").headers.get("Content-Security-Policy"),
             "script-src https://js.stripe.com https://*.js.stripe.com 'self'; "
@@ -211,7 +211,7 @@ TEST_F(StorefrontTest, SitemapsListEveryBookOnceAndSkipEmptyBlocks) {
 
 TEST_F(StorefrontTest, LegalPagesFollowTheSettingsAndLanguageAndAreLinkedBelowTheBasePath) {
   EXPECT_EQ(get("/legal/terms").status, 404);
-  shop::Settings settings = free_delivery_settings();
+  selling::Settings settings = free_delivery_settings();
   settings.seller.name = "<Quill>";
   settings.zones[0].countries = {"FR", "AT"};
   settings.legal_pages = {{"terms", {{"et", "<p>Tere</p>"}, {"de", "<p>Hallo</p>"}}},
@@ -236,9 +236,9 @@ TEST_F(StorefrontTest, LegalPagesFollowTheSettingsAndLanguageAndAreLinkedBelowTh
 TEST_F(StorefrontTest, PagesShowTheLogoColourAndIntroduction) {
   EXPECT_EQ(get("/logo").status, 404);
   EXPECT_THAT(get("/").body, Not(::testing::AnyOf(HasSubstr("<style"), HasSubstr("<img"))));
-  shop::Settings settings = free_delivery_settings();
+  selling::Settings settings = free_delivery_settings();
   settings.appearance = {
-      shop::Logo{"image/svg+xml", "<svg/>"}, 0x005c4a, {{"de", "Hallo"}, {"en", "<Hello>"}}};
+      selling::Logo{"image/svg+xml", "<svg/>"}, 0x005c4a, {{"de", "Hallo"}, {"en", "<Hello>"}}};
   platform_->settings.use(settings);
   const http::Response page = get("/");
   for (const char* part : {"src=\"/shop/logo\"", "&lt;Hello&gt;</p>",
@@ -260,7 +260,7 @@ TEST(BookHtml, StatesThePagesAndWhyTheBookCannotBeBought) {
       {"book.pages", "Pages"},
       {"static.on_sale_from", "From"},
       {"supplier_availability.out_of_print", "Out of print"}};
-  const shop::Appearance appearance;
+  const selling::Appearance appearance;
   const catalogue_routes::PageSettings settings{{}, "en", messages, appearance};
   catalogue::Book book;
   book.price = {"EUR", 100};

@@ -28,13 +28,13 @@ json::Object line_parts_json(const orders::LineParts& parts, const std::string& 
 json::Object totals_json(const std::vector<orders::Line>& lines, const money::Money& total,
                          const orders::PriceTerms& terms) {
   int64_t items_minor = 0, discount_minor = 0, delivery_minor = 0, tax_minor = 0;
-  std::map<int32_t, shop::Part> by_rate;
+  std::map<int32_t, selling::Part> by_rate;
   for (const orders::Line& line : lines) {
     const orders::LineParts& parts = line.parts;
     items_minor += line.unit_price_minor * line.quantity;
     discount_minor += parts.discount_minor;
     delivery_minor += parts.delivery_minor - (terms.tax_included ? 0 : parts.delivery_tax_minor);
-    shop::Part& at_rate = by_rate[parts.rate_millipercent];
+    selling::Part& at_rate = by_rate[parts.rate_millipercent];
     at_rate.gross_minor += parts.goods_minor + parts.delivery_minor;
     at_rate.tax_minor += parts.goods_tax_minor + parts.delivery_tax_minor;
   }
@@ -60,7 +60,8 @@ json::Object totals_json(const std::vector<orders::Line>& lines, const money::Mo
 
 }  // namespace
 
-json::Object delivery_option_json(const shop::DeliveryOption& option, const std::string& currency) {
+json::Object delivery_option_json(const selling::DeliveryOption& option,
+                                  const std::string& currency) {
   json::Object object;
   object["shipping_class"] = option.shipping_class;
   object["price"] = amount_json(currency, option.price_minor);
@@ -98,7 +99,7 @@ void add_totals(json::Object& order, const std::vector<orders::Line>& lines,
 
 std::string quote_body(const PricedOrder& priced) {
   json::Array options;
-  for (const shop::DeliveryOption& option : priced.delivery_options)
+  for (const selling::DeliveryOption& option : priced.delivery_options)
     options.push_back(delivery_option_json(option, priced.total.currency));
   json::Object body;
   body["lines"] = lines_json(priced.lines, priced.total.currency);

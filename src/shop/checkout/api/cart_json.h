@@ -13,7 +13,8 @@
 // parts, and never applies a rate or a price again.
 namespace bookstore::checkout {
 
-json::Object delivery_option_json(const shop::DeliveryOption& option, const std::string& currency);
+json::Object delivery_option_json(const selling::DeliveryOption& option,
+                                  const std::string& currency);
 json::Array lines_json(const std::vector<orders::Line>& lines, const std::string& currency);
 
 // Adds `totals`, `delivery_days` and, if there is one, `voucher` to `order`.

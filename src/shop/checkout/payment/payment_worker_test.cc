@@ -227,7 +227,7 @@ TEST_F(AwaitingPayment, NewOrderProceedsWhileEveryPollHangs) {
 }
 
 TEST_F(AwaitingPayment, CardNumberIsRejectedBeforeAnyWriteIfProviderIsStripe) {
-  payment_provider_ = shop::PaymentProvider::kStripeTest;
+  payment_provider_ = selling::PaymentProvider::kStripeTest;
   start_platform(15'000);
   EXPECT_THAT(checkout().body, testing::HasSubstr("card_not_accepted"));
   EXPECT_EQ(count("orders.orders"), 0);

@@ -15,7 +15,7 @@ RegisteredMethod register_payment_method(Context& context, const ValidationInput
   request.mutable_order()->set_order_id(order_id);
   request.mutable_order()->set_attempt(attempt);
   request.set_payment_method_id(method);
-  request.set_provider(std::string(shop::name_of(context.config.payment_provider)));
+  request.set_provider(std::string(selling::name_of(context.config.payment_provider)));
   const auto reply =
       context.services.payment.call_and_wait(contracts::payment::kRegisterPaymentMethod, request,
                                              {.deadline = input.deadline,

@@ -4,5 +4,5 @@ bookstore_library(NAME fulfilment_routes LAYER 7
   SRCS fulfilment_routes.cc mail.cc outbox_routes.cc packing_routes.cc paid_order_routes.cc refund_worker.cc
        sales_summary_route.cc sandbox_route.cc
   DEPS api base checkout_core contracts crypto documents documents_core failure_policy fulfilment fulfilment_core
-       i18n keys money ordering_routes outbox outbox_core postgres process rpc shop_core telemetry validation
+       i18n keys money order_routes outbox outbox_core postgres process rpc selling_core telemetry validation
   EXTERNAL absl)

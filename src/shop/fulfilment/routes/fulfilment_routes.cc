@@ -13,8 +13,8 @@
 namespace bookstore::fulfilment_routes {
 namespace {
 
-using ordering_routes::order_id_of;
-using ordering_routes::read_body_fields;
+using order_routes::order_id_of;
+using order_routes::read_body_fields;
 
 // With the database calls, a request ends before the 10 s timeout of the CLI.
 constexpr base::DurationMs kFreshListTimeoutMs = 4'000;
@@ -106,7 +106,7 @@ fulfilment::RefundRequest read_refund_request(checkout::FieldReader& reader, boo
   });
   const bool by_amount = reader.find("amount") != nullptr;
   const bool by_line = reader.find("lines") != nullptr || request.delivery;
-  if (by_amount) request.amount_minor = reader.integer("amount", 1, shop::kAmountMaxMinor);
+  if (by_amount) request.amount_minor = reader.integer("amount", 1, selling::kAmountMaxMinor);
   if (by_amount + by_line + request.all != 1) {
     reader.reject(request.all ? "all" : "amount", "invalid",
                   "Give exactly one of: all; lines, delivery or both; amount.");
@@ -125,12 +125,12 @@ fulfilment::RefundRequest read_refund_request(checkout::FieldReader& reader, boo
 }
 
 int64_t read_order_version(checkout::FieldReader& reader) {
-  return reader.integer("version", 1, shop::kAmountMaxMinor);
+  return reader.integer("version", 1, selling::kAmountMaxMinor);
 }
 
 // Reads the order's id from the path and its version from the body. `read` reads the other fields.
 absl::StatusOr<fulfilment::Target> read_target(api::Call& call,
-                                               const ordering_routes::ReadFields& read) {
+                                               const order_routes::ReadFields& read) {
   fulfilment::Target target;
   BOOKSTORE_ASSIGN_OR_RETURN(target.order_id, order_id_of(call));
   BOOKSTORE_RETURN_IF_ERROR(read_body_fields(call, [&](checkout::FieldReader& reader) {
@@ -330,7 +330,7 @@ api::Result preview_refund(api::Call& call, const fulfilment::Target& target,
   if (const auto* rejection = std::get_if<fulfilment::Rejection>(&planned))
     return rejection_problem(*rejection);
   const auto& plan = std::get<fulfilment::RefundPlan>(planned);
-  const shop::Part amount = plan.refund.attempts.empty() ? shop::Part() : plan.refund.amount;
+  const selling::Part amount = plan.refund.attempts.empty() ? selling::Part() : plan.refund.amount;
   const int64_t charged_back_minor = plan.rest
                                          ? plan.rest->amount.gross_minor
                                          : plan.refund.amount.gross_minor - amount.gross_minor;
@@ -499,7 +499,7 @@ absl::StatusOr<fulfilment::Record> read_completed_record(const api::Call& call,
   auto record = fulfilment::read_record(call.pool(), order_id, call.deadline());
   if (record.ok() && record->order.state != orders::State::kCompleted)
     return api::problem("order_not_completed");
-  return ordering_routes::or_no_such_order(std::move(record));
+  return order_routes::or_no_such_order(std::move(record));
 }
 
 void add_fulfilment_routes(api::Routes& routes, const RefundServices& services,

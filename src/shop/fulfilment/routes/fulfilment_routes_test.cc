@@ -12,7 +12,7 @@ namespace bookstore::orchestrator {
 namespace {
 
 using fulfilment_routes::sync_refunds;
-using ordering_routes::read_stripe_event;
+using order_routes::read_stripe_event;
 
 // The order has 2 copies of "dune" at 1299.
 class FulfilmentRoutesTest : public ApiTest {

@@ -323,7 +323,7 @@ api::JsonResult add_webhook_endpoint(const keys::KeyRing& platform_key, api::Cal
   std::string url;
   std::vector<std::string> types;
   BOOKSTORE_RETURN_IF_ERROR(
-      ordering_routes::read_body_fields(call, [&](checkout::FieldReader& reader) {
+      order_routes::read_body_fields(call, [&](checkout::FieldReader& reader) {
         url = read_endpoint_url(reader);
         types = read_change_types(reader);
       }));

@@ -14,8 +14,8 @@
 namespace bookstore::fulfilment_routes {
 namespace {
 
-using ordering_routes::kDateSchema;
-using ordering_routes::order_id_of;
+using order_routes::kDateSchema;
+using order_routes::order_id_of;
 
 constexpr base::DurationMs kSalesExportTimeoutMs = 20'000;
 
@@ -66,7 +66,7 @@ absl::StatusOr<json::Object> show_orders_to_pack(api::Call& call) {
   std::string after;
   size_t limit = 0;
   std::vector<http::ProblemError> errors;
-  ordering_routes::parse_pagination(call, after, limit, errors);
+  order_routes::parse_pagination(call, after, limit, errors);
   if (!errors.empty()) return api::problem("invalid_parameter", "", errors);
   const base::Deadline deadline = call.deadline();
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -208,7 +208,7 @@ api::Result send_sales_export(const CurrentShop& current_shop, api::Call& call) 
   const std::string time_zone = current_shop().settings->time_zone;
   const http::Request& request = call.request();
   std::vector<http::ProblemError> errors;
-  const auto range = ordering_routes::parse_date_range(request, time_zone, errors);
+  const auto range = order_routes::parse_date_range(request, time_zone, errors);
   for (const std::string name : {"from", "to"})
     if (!request.query_value(name)) errors.push_back({"query:" + name, "required", "Required."});
   if (!errors.empty()) return api::problem("invalid_parameter", "", errors);

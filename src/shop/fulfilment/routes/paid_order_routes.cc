@@ -10,9 +10,9 @@
 namespace bookstore::fulfilment_routes {
 namespace {
 
-using ordering_routes::or_no_such_order;
-using ordering_routes::order_id_of;
-using ordering_routes::read_body_fields;
+using order_routes::or_no_such_order;
+using order_routes::order_id_of;
+using order_routes::read_body_fields;
 
 constexpr size_t kWithdrawalNoteMax = 500;  // Characters.
 
@@ -74,7 +74,7 @@ api::DeferredResult with_paid_order(api::Call& call, const api::Shopper& shopper
   BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
   return call.dispatch([shopper, order_id, handler](api::Call& resumed) -> api::Result {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto viewer,
-                               ordering_routes::viewer_of_order(resumed, shopper, order_id));
+                               order_routes::viewer_of_order(resumed, shopper, order_id));
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto record,
         or_no_such_order(fulfilment::read_record(resumed.pool(), order_id, resumed.deadline())));

@@ -157,7 +157,7 @@ absl::StatusOr<fulfilment::Record> RefundWorker::sync_order(const ids::OrderId& 
   if (record.order.state != orders::State::kCompleted) return record;
   BOOKSTORE_ASSIGN_OR_RETURN(record, sync_refunds(services_, record, kRefundCallTimeoutMs));
   if (std::ranges::none_of(record.disputes, &fulfilment::Dispute::label_pending)) return record;
-  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::update_dispute_label(
+  BOOKSTORE_RETURN_IF_ERROR(order_routes::update_dispute_label(
       services_.fraud, services_.pool, order_id, fulfilment::balance_of(record).fraud_claimed));
   BOOKSTORE_RETURN_IF_ERROR(
       fulfilment::mark_disputes_labelled(services_.pool, record, database_deadline(services_)));

@@ -18,7 +18,8 @@ using CurrentShop = std::function<documents::Shop()>;
 void add_fulfilment_routes(api::Routes& routes, const RefundServices& services,
                            const CurrentShop& current_shop);
 // Adds the route that simulates a refund or dispute event at the sandbox provider.
-void add_sandbox_route(api::Routes& routes, rpc::Client& payment, shop::PaymentProvider provider);
+void add_sandbox_route(api::Routes& routes, rpc::Client& payment,
+                       selling::PaymentProvider provider);
 // Adds the read-only routes of the owner's day: the tasks, the orders to pack, pick lists, packing
 // slips, receipts and the sales export.
 void add_packing_routes(api::Routes& routes, const CurrentShop& current_shop);
@@ -30,7 +31,7 @@ void add_paid_order_routes(api::Routes& routes, const CurrentShop& current_shop)
 
 // Adds all of the above. The objects in `services` must outlive the server.
 inline void add_routes(api::Routes& routes, const RefundServices& services,
-                       shop::PaymentProvider provider, const CurrentShop& current_shop) {
+                       selling::PaymentProvider provider, const CurrentShop& current_shop) {
   add_fulfilment_routes(routes, services, current_shop);
   add_sandbox_route(routes, services.payment, provider);
   add_packing_routes(routes, current_shop);

@@ -11,8 +11,8 @@ namespace bookstore::fulfilment_routes {
 namespace {
 
 using contracts::payment::SimulateSandboxEventRequest;
-using ordering_routes::order_id_of;
-using ordering_routes::read_body_fields;
+using order_routes::order_id_of;
+using order_routes::read_body_fields;
 
 // In the order of SandboxEvent. `webhook` changes nothing at the provider.
 constexpr auto kSandboxEventNames = std::to_array<std::string_view>(
@@ -57,7 +57,7 @@ constexpr api::Route kSimulateSandboxEvent{
     .problems = {"no_such_order", "action_refused", "payment_unavailable"},
 };
 
-absl::Status simulate_sandbox_event(rpc::Client& payment, shop::PaymentProvider provider,
+absl::Status simulate_sandbox_event(rpc::Client& payment, selling::PaymentProvider provider,
                                     api::Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto order_id, order_id_of(call));
   SimulateSandboxEventRequest request;
@@ -65,8 +65,8 @@ absl::Status simulate_sandbox_event(rpc::Client& payment, shop::PaymentProvider 
   BOOKSTORE_RETURN_IF_ERROR(
       read_body_fields(call, [&](auto& reader) { read_sandbox_event(reader, request); }));
   const auto record = fulfilment::read_record(call.pool(), order_id, call.deadline());
-  BOOKSTORE_RETURN_IF_ERROR(ordering_routes::or_no_such_order(record).status());
-  if (provider != shop::PaymentProvider::kSandbox)
+  BOOKSTORE_RETURN_IF_ERROR(order_routes::or_no_such_order(record).status());
+  if (provider != selling::PaymentProvider::kSandbox)
     return sandbox_rejection("not_sandbox", "The shop does not use the sandbox.");
   if (request.event() != contracts::payment::SANDBOX_EVENT_UNSPECIFIED) {
     const auto reply = payment.call_and_wait(
@@ -81,7 +81,8 @@ absl::Status simulate_sandbox_event(rpc::Client& payment, shop::PaymentProvider 
 
 }  // namespace
 
-void add_sandbox_route(api::Routes& routes, rpc::Client& payment, shop::PaymentProvider provider) {
+void add_sandbox_route(api::Routes& routes, rpc::Client& payment,
+                       selling::PaymentProvider provider) {
   routes.add(kSimulateSandboxEvent, simulate_sandbox_event, std::ref(payment), provider);
 }
 

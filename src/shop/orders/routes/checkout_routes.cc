@@ -9,7 +9,7 @@
 #include "orders/routes/routes.h"
 #include "telemetry/trace.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 using checkout::PaymentCheck;
@@ -259,7 +259,7 @@ api::DeferredResult report_purchase(const checkout::HmacKeys& keys, api::Call& c
 // --- The payment of an order ---
 
 absl::StatusOr<PaymentCheck::SandboxChallenge> read_sandbox_challenge(
-    shop::PaymentProvider provider, api::Call& call) {
+    selling::PaymentProvider provider, api::Call& call) {
   using Challenge = PaymentCheck::SandboxChallenge;
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document, call.json_body());
   if (!document.is_object())
@@ -267,7 +267,7 @@ absl::StatusOr<PaymentCheck::SandboxChallenge> read_sandbox_challenge(
   std::vector<checkout::FieldError> errors;
   checkout::FieldReader reader(document.get_object(), "", errors);
   const std::string result = reader.optional_code("sandbox_challenge", 16);
-  if (!result.empty() && provider != shop::PaymentProvider::kSandbox) {
+  if (!result.empty() && provider != selling::PaymentProvider::kSandbox) {
     reader.reject("sandbox_challenge", "not_allowed", "This shop does not use the sandbox.");
   } else if (!result.empty() && result != "passed" && result != "failed") {
     reader.reject("sandbox_challenge", "not_allowed", "Must be passed or failed.");
@@ -377,4 +377,4 @@ void add_checkout_routes(api::Routes& routes, const Services& services) {
   routes.add(kCheckOrderPayment, check_payment, services);
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 constexpr size_t kSamplesMax = 10'000;  // More samples would not improve the percentiles.
@@ -47,4 +47,4 @@ CheckoutStats::Snapshot CheckoutStats::take_snapshot() {
   return snapshot;
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "checkout/api/response.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 // Counts this process's accepted (202) and turned-away (429, 503) checkouts and measures the
 // latency of the accepted ones, for the operator console. Other statuses are
@@ -42,4 +42,4 @@ class CheckoutStats {
   std::vector<base::DurationMs> latencies_ms_;
 };
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

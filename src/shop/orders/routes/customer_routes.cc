@@ -12,7 +12,7 @@
 #include "outbox/store.h"
 #include "telemetry/throttle.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 // --- Order status ---
@@ -395,4 +395,4 @@ void add_customer_routes(api::Routes& routes, const Services& services) {
   routes.add(kRequestOrderLink, request_order_link);
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

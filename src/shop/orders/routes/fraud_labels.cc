@@ -6,7 +6,7 @@
 #include "checkout/validation/step_messages.h"
 #include "orders/operator_view.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 using contracts::fraud::PutLabelsReply;
@@ -82,4 +82,4 @@ absl::Status update_dispute_label(rpc::Client& fraud, postgres::Pool& pool,
   return call(contracts::fraud::kPutLabels, request).status();
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -9,7 +9,7 @@
 #include "postgres/pool.h"
 #include "rpc/client.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 // Adds the author `by` and the identifiers of each order to the labels. The fraud service reports
 // the orders that do not exist. Blocks.
@@ -27,4 +27,4 @@ absl::Status record_review_label(rpc::Client& fraud, const api::Call& call,
 absl::Status update_dispute_label(rpc::Client& fraud, postgres::Pool& pool,
                                   const ids::OrderId& order_id, bool fraud_claimed);
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

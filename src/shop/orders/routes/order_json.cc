@@ -6,7 +6,7 @@
 #include "checkout/validation/step_messages.h"
 #include "json/encode.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 namespace executor = contracts::executor;
@@ -176,4 +176,4 @@ json::Object listed_json(const orders::ListedOrder& order) {
           {"decide_until", time_or_null(order.review_until_ms)}};
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

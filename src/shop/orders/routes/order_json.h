@@ -4,7 +4,7 @@
 #include "json/json.h"
 #include "orders/operator_view.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 // An order's state in the executor cluster, which runs its two-phase commit, or the error of the
 // DescribeOrder RPC.
@@ -18,4 +18,4 @@ json::Object operator_json(const orders::OperatorView& view, const DescribeResul
 // Returns one item of GET /admin/v1/orders.
 json::Object listed_json(const orders::ListedOrder& order);
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -5,7 +5,7 @@
 #include "checkout/api/response.h"
 #include "i18n/locale_data.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 constexpr size_t kReasonMax = 500;
@@ -106,4 +106,4 @@ absl::StatusOr<ActionRequest> read_action(api::Call& call, const ReadFields& rea
   return action;
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -12,7 +12,7 @@
 #include "orders/customer_orders.h"
 #include "orders/store.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 // --- The order ---
 
@@ -99,4 +99,4 @@ struct ActionRequest {
 // like read_body_fields().
 absl::StatusOr<ActionRequest> read_action(api::Call& call, const ReadFields& read_more = nullptr);
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

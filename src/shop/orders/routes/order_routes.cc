@@ -13,7 +13,7 @@
 #include "orders/routes/routes.h"
 #include "telemetry/log.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 using checkout::ReviewResult;
@@ -440,4 +440,4 @@ void add_order_routes(api::Routes& routes, const Services& services) {
   routes.add(kResolveOrder, resolve_order, services);
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

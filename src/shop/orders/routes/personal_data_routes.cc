@@ -14,7 +14,7 @@
 #include "orders/routes/routes.h"
 #include "telemetry/log.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 constexpr base::DurationMs kPersonalDataTimeoutMs = 8'000;  // The CLI waits for 10 s.
@@ -206,4 +206,4 @@ void add_personal_data_routes(api::Routes& routes, const std::vector<std::string
   routes.add(kEraseCustomer, erase_customer);
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -6,7 +6,7 @@
 #include "postgres/decode.h"
 #include "telemetry/throttle.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 constexpr base::DurationMs kRetentionBatchTimeoutMs = 5'000;
@@ -179,4 +179,4 @@ void RetentionWorker::export_metrics(telemetry::Registry& metrics) const {
                          [this] { return failures_.load(); });
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -16,7 +16,7 @@
 #include "process/options.h"
 #include "telemetry/metrics.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 // The retention periods, as command-line options. Each is a duration or "never".
 struct RetentionOptions {
@@ -85,4 +85,4 @@ class RetentionWorker {
   base::PeriodicTask task_;
 };
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

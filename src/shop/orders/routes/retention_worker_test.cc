@@ -9,9 +9,9 @@
 namespace bookstore::orchestrator {
 namespace {
 
-using ordering_routes::read_retention_options;
-using ordering_routes::RetentionOptions;
-using ordering_routes::RetentionWorker;
+using order_routes::read_retention_options;
+using order_routes::RetentionOptions;
+using order_routes::RetentionWorker;
 
 // A clock that a test can shift, so that the database clock appears to jump or to be wrong.
 class ShiftedClock final : public base::Clock {

@@ -13,7 +13,7 @@
 #include "rpc/client.h"
 #include "selling/payment_provider.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 // What the routes of checkouts and orders use. The referenced objects must outlive the server.
 // Calls to `orders` and `executor` block.
@@ -26,8 +26,8 @@ struct Services {
   const checkout::HmacKeys& keys;
   CheckoutStats& checkout_stats;
   SubscriptionRegistry& subscriptions;
-  const shop::ActiveSettings& settings;
-  shop::PaymentProvider provider;
+  const selling::ActiveSettings& settings;
+  selling::PaymentProvider provider;
   std::vector<std::string> languages;  // Those of the buyers' e-mails and documents.
 };
 
@@ -53,4 +53,4 @@ inline void add_routes(api::Routes& routes, const Services& services) {
 // proxies log URLs. `feature_names` names the features of a stored fraud assessment, in order.
 void add_personal_data_routes(api::Routes& routes, const std::vector<std::string>& feature_names);
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -6,11 +6,10 @@
 #include "selling/settings/settings_file.h"
 #include "telemetry/log.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
-absl::StatusOr<std::unique_ptr<SettingsWatch>> SettingsWatch::start(std::filesystem::path file,
-                                                                    shop::PaymentProvider provider,
-                                                                    const base::Clock& clock) {
+absl::StatusOr<std::unique_ptr<SettingsWatch>> SettingsWatch::start(
+    std::filesystem::path file, selling::PaymentProvider provider, const base::Clock& clock) {
   std::unique_ptr<SettingsWatch> self(new SettingsWatch(std::move(file), provider, clock));
   BOOKSTORE_RETURN_IF_ERROR(self->load());
   if (SettingsWatch* const watch = self.get(); !watch->file_.empty())
@@ -21,10 +20,10 @@ absl::StatusOr<std::unique_ptr<SettingsWatch>> SettingsWatch::start(std::filesys
 absl::Status SettingsWatch::load() {
   files_.clear();
   const auto read = [this](const std::filesystem::path& file) {
-    return shop::read_owner_file(files_.emplace_back(file));
+    return selling::read_owner_file(files_.emplace_back(file));
   };
-  BOOKSTORE_ASSIGN_OR_RETURN(shop::Settings settings,
-                             shop::read_settings(file_, provider_, clock_.wall_ms(), read));
+  BOOKSTORE_ASSIGN_OR_RETURN(selling::Settings settings,
+                             selling::read_settings(file_, provider_, clock_.wall_ms(), read));
   settings_.use(std::move(settings));
   return absl::OkStatus();
 }
@@ -59,4 +58,4 @@ void SettingsWatch::add_monitoring(process::Readiness& readiness,
                        [this] { return error().empty() ? 0.0 : 1.0; });
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

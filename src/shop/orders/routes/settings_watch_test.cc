@@ -10,7 +10,7 @@
 #include "base/file.h"
 #include "selling/settings/settings_file.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 namespace fs = std::filesystem;
@@ -23,7 +23,7 @@ class SettingsWatchTest : public ::testing::Test {
   void publish(const std::string& seller, const std::string& terms) {
     const fs::path version = folder_ / std::to_string(++versions_);
     fs::create_directories(version);
-    const std::string text = absl::StrReplaceAll(shop::example_files().at("shop.toml"),
+    const std::string text = absl::StrReplaceAll(selling::example_files().at("shop.toml"),
                                                  {{"Example Books GmbH", seller}});
     ASSERT_TRUE(base::write_file(version / "shop.toml", text, {.durable = false}).ok());
     ASSERT_TRUE(base::write_file(version / "terms.en.md", terms, {.durable = false}).ok());
@@ -44,10 +44,11 @@ class SettingsWatchTest : public ::testing::Test {
 };
 
 TEST_F(SettingsWatchTest, InvalidPageKeepsTheSettingsUntilItIsCorrected) {
-  EXPECT_FALSE(SettingsWatch::start(file_, shop::PaymentProvider::kSandbox, clock_).ok());
+  EXPECT_FALSE(SettingsWatch::start(file_, selling::PaymentProvider::kSandbox, clock_).ok());
   publish("First", "Old");
-  EXPECT_FALSE(SettingsWatch::start(file_, shop::PaymentProvider::kStripeLive, clock_).ok());
-  const auto watch = SettingsWatch::start(file_, shop::PaymentProvider::kSandbox, clock_).value();
+  EXPECT_FALSE(SettingsWatch::start(file_, selling::PaymentProvider::kStripeLive, clock_).ok());
+  const auto watch =
+      SettingsWatch::start(file_, selling::PaymentProvider::kSandbox, clock_).value();
   publish("Second", "<div>");
   ASSERT_TRUE(eventually([&] { return !watch->error().empty(); }));
   EXPECT_THAT(watch->error(), ::testing::HasSubstr("terms.en.md:1: "));
@@ -59,4 +60,4 @@ TEST_F(SettingsWatchTest, InvalidPageKeepsTheSettingsUntilItIsCorrected) {
 }
 
 }  // namespace
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

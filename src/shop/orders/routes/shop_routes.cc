@@ -11,7 +11,7 @@
 #include "json/json.h"
 #include "validation/country.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 // Returns the rule's pattern with the same optional prefixes as checkout validation, such as the
@@ -71,12 +71,12 @@ json::Object shop_json(const catalogue_routes::Storefront& storefront,
   const auto settings = storefront.settings.current();
   json::Array countries, pages;
   for (const auto& rule : validation::address_rules())
-    if (shop::zone_for(*settings, rule.country) != nullptr) countries.emplace_back(rule.country);
+    if (selling::zone_for(*settings, rule.country) != nullptr) countries.emplace_back(rule.country);
   for (const std::string& id : catalogue_routes::legal_page_ids(*settings))
     pages.push_back(json::Object{
         {"id", id},
         {"url", storefront.site.url.base_path + catalogue_routes::legal_page_path(id)}});
-  const bool sandbox = storefront.payment_provider == shop::PaymentProvider::kSandbox;
+  const bool sandbox = storefront.payment_provider == selling::PaymentProvider::kSandbox;
   json::Object payment{{"provider", sandbox ? "sandbox" : "stripe"}};
   if (!sandbox) payment["publishable_key"] = publishable_key;
   json::Object body{{"seller", documents::seller_json(settings->seller)},
@@ -149,8 +149,8 @@ api::JsonResult get_delivery(const catalogue_routes::Storefront& storefront, api
   BOOKSTORE_ASSIGN_OR_RETURN(const int64_t goods_minor, call.number("goods_minor"));
   const auto settings = storefront.settings.current();
   json::Array items;
-  if (const shop::Zone* const zone = shop::zone_for(*settings, country)) {
-    for (const auto& option : shop::delivery_options_of(*zone, currency, goods_minor))
+  if (const selling::Zone* const zone = selling::zone_for(*settings, country)) {
+    for (const auto& option : selling::delivery_options_of(*zone, currency, goods_minor))
       items.push_back(checkout::delivery_option_json(option, currency));
   }
   return json::Object{{"items", std::move(items)}};
@@ -175,4 +175,4 @@ void add_shop_routes(api::Routes& routes, const catalogue_routes::Storefront& st
   routes.add(kGetShop, get_shop, storefront, stripe_publishable_key);
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

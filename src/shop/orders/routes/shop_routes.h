@@ -5,7 +5,7 @@
 #include "api/call.h"
 #include "catalogue/routes/storefront.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 // Adds GET /v1/shop, /v1/delivery and /v1/countries, which a client reads before a checkout.
 // `stripe_publishable_key` is unused with the sandbox provider.
@@ -17,4 +17,4 @@ void add_shop_routes(api::Routes& routes, const catalogue_routes::Storefront& st
 // forms require exactly the same fields.
 json::Array countries_json();
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

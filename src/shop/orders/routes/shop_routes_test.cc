@@ -14,7 +14,7 @@ namespace bookstore::orchestrator {
 namespace {
 
 json::Object country(std::string_view code) {
-  for (const json::Value& each : ordering_routes::countries_json()) {
+  for (const json::Value& each : order_routes::countries_json()) {
     if (each.at("code").as_string() == code) return each.as_object();
   }
   ADD_FAILURE() << code;
@@ -56,13 +56,13 @@ TEST(Countries, ResponseIsCacheable) {
   const auto first = serve(platform.router, {.method = "GET", .path = "/v1/countries"})->response();
   EXPECT_EQ(first.status, 200);
   EXPECT_EQ(first.headers.get("Cache-Control"), "public, max-age=3600");
-  EXPECT_EQ(json::parse(first.body)->at("items"), json::Value(ordering_routes::countries_json()));
+  EXPECT_EQ(json::parse(first.body)->at("items"), json::Value(order_routes::countries_json()));
 }
 
 TEST(Delivery, OptionsDependOnCountryCurrencyAndValue) {
   const base::FakeClock clock;
   Platform platform(kNoDatabase, clock);
-  shop::Settings settings = free_delivery_settings();
+  selling::Settings settings = free_delivery_settings();
   settings.zones[0].countries = {"US"};
   settings.zones[0].methods = {{"standard", 2, 4, {{"USD", {395, 3'000}}}}};
   platform.settings.use(settings);

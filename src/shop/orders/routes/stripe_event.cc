@@ -15,7 +15,7 @@
 #include "crypto/hash.h"
 #include "json/json.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 StripeSignature check_stripe_signature(std::string_view header, std::string_view body,
                                        std::span<const crypto::Secret> secrets,
@@ -67,4 +67,4 @@ StripeEvent read_stripe_event(std::string_view body, bool live) {
   return {.refunded_intent_id = intent_id};
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -11,7 +11,7 @@
 
 // Verifies and reads the events that Stripe sends to a webhook (https://docs.stripe.com/webhooks).
 // No I/O.
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 inline constexpr base::DurationMs kStripeSignatureToleranceMs = 300'000;
 
@@ -34,4 +34,4 @@ struct StripeEvent {
 // Returns an empty result for any other event, and for one whose `livemode` differs from `live`.
 StripeEvent read_stripe_event(std::string_view body, bool live);
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

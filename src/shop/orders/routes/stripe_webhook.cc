@@ -4,7 +4,7 @@
 #include "orders/routes/stripe_event.h"
 #include "telemetry/throttle.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 struct WebhookCounters {
@@ -75,7 +75,7 @@ api::DeferredResult receive_stripe_event(const StripeWebhook& webhook,
     counters.invalid_signature.increment();
     return reject_signature(signature);
   }
-  const bool live = webhook.provider == shop::PaymentProvider::kStripeLive;
+  const bool live = webhook.provider == selling::PaymentProvider::kStripeLive;
   const StripeEvent event = read_stripe_event(call.request().body, live);
   if (!event.order_id && event.refunded_intent_id.empty()) {
     counters.ignored.increment();
@@ -108,4 +108,4 @@ void add_stripe_webhook_route(api::Routes& routes, const StripeWebhook& webhook,
       };
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -9,11 +9,11 @@
 #include "selling/payment_provider.h"
 #include "telemetry/metrics.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 struct StripeWebhook {
   checkout::Runner& runner;
-  shop::PaymentProvider provider;
+  selling::PaymentProvider provider;
   // The signing secrets. If null, the route responds with `no_such_webhook`.
   std::shared_ptr<const std::vector<crypto::Secret>> secrets;
 };
@@ -25,4 +25,4 @@ struct StripeWebhook {
 void add_stripe_webhook_route(api::Routes& routes, const StripeWebhook& webhook,
                               const base::Clock& clock, telemetry::Registry& metrics);
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -9,8 +9,8 @@
 namespace bookstore::orchestrator {
 namespace {
 
-using ordering_routes::check_stripe_signature;
-using ordering_routes::StripeSignature;
+using order_routes::check_stripe_signature;
+using order_routes::StripeSignature;
 
 std::vector<crypto::Secret> signing_secrets() {
   std::vector<crypto::Secret> secrets;
@@ -43,9 +43,9 @@ class WebhookRouteTest : public ::testing::Test {
  protected:
   WebhookRouteTest() {
     const auto secrets = std::make_shared<const std::vector<crypto::Secret>>(signing_secrets());
-    ordering_routes::add_stripe_webhook_route(
-        routes_, {platform_.backends.runner, shop::PaymentProvider::kStripeTest, secrets}, clock_,
-        metrics_);
+    order_routes::add_stripe_webhook_route(
+        routes_, {platform_.backends.runner, selling::PaymentProvider::kStripeTest, secrets},
+        clock_, metrics_);
     LimitOptions limits = platform_.backends.options.limits;
     limits.rates.fill({.per_minute = 1, .burst = 1});
     gateway_.emplace(router_, platform_.backends.gateway_config(), limits, metrics_).serve(routes_);

@@ -11,7 +11,7 @@
 #include "fulfilment/refund_sync.h"
 #include "telemetry/throttle.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 constexpr base::DurationMs kOrderReadTimeoutMs = 5'000;
@@ -423,4 +423,4 @@ absl::Status OrderChangeListener::dispatch_next(postgres::Listener& listener) {
   return absl::OkStatus();
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

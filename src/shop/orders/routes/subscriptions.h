@@ -17,7 +17,7 @@
 #include "orders/store.h"
 #include "postgres/listener.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 
 class OrderSubscription;
 
@@ -104,4 +104,4 @@ class OrderChangeListener {
   base::PeriodicTask task_;
 };
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -8,7 +8,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-using ordering_routes::SubscriptionRegistry;
+using order_routes::SubscriptionRegistry;
 using orders::State;
 using ::testing::HasSubstr;
 

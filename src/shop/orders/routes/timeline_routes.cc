@@ -6,7 +6,7 @@
 #include "orders/routes/routes.h"
 #include "telemetry/log.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 api::Result timeline_response(const ids::OrderId& order_id, bool shiviz, api::Call& call) {
@@ -108,4 +108,4 @@ void add_timeline_routes(api::Routes& routes) {
   routes.add(kGetAdminOrderTimeline, show_timeline);
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -29,7 +29,7 @@ TEST(Timeline, JsonListsEventsAndMissingHosts) {
   history.receive("recv Init reply", fraud.send("send Init reply"));
   const orders::StoredTimeline stored{1, true, causality::make_timeline(history.events())};
   EXPECT_EQ(
-      json::write(ordering_routes::timeline_json({kOrder}, stored)),
+      json::write(order_routes::timeline_json({kOrder}, stored)),
       std::string(R"({"order_id":")") + kOrder +
           R"(","checked_attempt":1,"complete":false,"cleaned_up":true,"expired":false,"events":[{"host":"orchestrator-1",)"
           R"("event":"recv Init reply","clock":{"orchestrator-1":1}}],)"

@@ -19,7 +19,7 @@
 #include "orders/routes/order_request.h"
 #include "selling/vouchers/voucher_store.h"
 
-namespace bookstore::ordering_routes {
+namespace bookstore::order_routes {
 namespace {
 
 using checkout::FieldReader;
@@ -46,7 +46,7 @@ money::Money read_voucher_money(FieldReader& reader, std::string_view name) {
   return result;
 }
 
-void read_voucher_value(FieldReader& reader, shop::Voucher& voucher) {
+void read_voucher_value(FieldReader& reader, selling::Voucher& voucher) {
   const money::Money amount = read_voucher_money(reader, "amount");
   const money::Money minimum = read_voucher_money(reader, "minimum");
   const bool is_percentage = reader.find("percentage_basis_points") != nullptr;
@@ -64,14 +64,14 @@ void read_voucher_value(FieldReader& reader, shop::Voucher& voucher) {
 }
 
 std::string read_voucher_code(FieldReader& reader) {
-  const std::string text = reader.optional_text("code", shop::kVoucherCodeLengthMax);
-  const auto code = shop::normalise_voucher_code(text);
+  const std::string text = reader.optional_text("code", selling::kVoucherCodeLengthMax);
+  const auto code = selling::normalise_voucher_code(text);
   const json::Value* sent = reader.find("code");
   if (sent != nullptr && sent->is_string() && (!code || sent->get_string() != text)) {
-    reader.reject(
-        "code", "invalid",
-        absl::StrCat("Must be ", shop::kVoucherCodeLengthMin, " to ", shop::kVoucherCodeLengthMax,
-                     " letters from A to Z, digits, hyphens or underscores."));
+    reader.reject("code", "invalid",
+                  absl::StrCat("Must be ", selling::kVoucherCodeLengthMin, " to ",
+                               selling::kVoucherCodeLengthMax,
+                               " letters from A to Z, digits, hyphens or underscores."));
   }
   return code.value_or("");
 }
@@ -100,7 +100,7 @@ void ignore_read_only(FieldReader& reader, std::string_view name, boost::json::k
 std::vector<std::string> read_excluded_books(FieldReader& reader) {
   std::vector<std::string> names;
   if (reader.find("excluded_books") == nullptr) return names;
-  const json::Array* array = reader.array("excluded_books", 0, shop::kExcludedBooksMax);
+  const json::Array* array = reader.array("excluded_books", 0, selling::kExcludedBooksMax);
   if (array == nullptr) return names;
   for (size_t at = 0; at < array->size(); ++at) {
     auto book = reader.element("excluded_books", at, (*array)[at]);
@@ -119,13 +119,13 @@ std::vector<std::string> read_excluded_books(FieldReader& reader) {
 
 // Reads the schema VoucherInput, and records every invalid field in `reader`. The code is empty if
 // it was omitted. `excluded_book_ids` has the book ids or ISBNs as they were sent.
-shop::Voucher read_voucher_input(FieldReader& reader) {
-  shop::Voucher voucher;
+selling::Voucher read_voucher_input(FieldReader& reader) {
+  selling::Voucher voucher;
   voucher.code = read_voucher_code(reader);
   read_voucher_value(reader, voucher);
   voucher.expires_at_ms = read_voucher_expiry(reader);
   if (reader.find("uses_max") != nullptr)
-    voucher.uses_max = read_voucher_integer(reader, "uses_max", shop::kVoucherUsesMax);
+    voucher.uses_max = read_voucher_integer(reader, "uses_max", selling::kVoucherUsesMax);
   voucher.used_only = reader.optional_flag("used_only").value_or(false);
   voucher.disabled = reader.optional_flag("disabled").value_or(false);
   voucher.excluded_book_ids = read_excluded_books(reader);
@@ -138,7 +138,7 @@ shop::Voucher read_voucher_input(FieldReader& reader) {
   return voucher;
 }
 
-std::string_view voucher_status(const shop::Voucher& voucher, base::WallMs now_ms) {
+std::string_view voucher_status(const selling::Voucher& voucher, base::WallMs now_ms) {
   if (voucher.disabled) return "disabled";
   if (voucher.expires_at_ms && *voucher.expires_at_ms <= now_ms) return "expired";
   if (voucher.uses_max && voucher.uses >= *voucher.uses_max) return "used_up";
@@ -146,8 +146,8 @@ std::string_view voucher_status(const shop::Voucher& voucher, base::WallMs now_m
 }
 
 // Returns the schema Voucher, with the status at `now_ms`.
-json::Object voucher_json(const shop::StoredVoucher& stored, base::WallMs now_ms) {
-  const shop::Voucher& voucher = stored.voucher;
+json::Object voucher_json(const selling::StoredVoucher& stored, base::WallMs now_ms) {
+  const selling::Voucher& voucher = stored.voucher;
   json::Object object{{"id", stored.id},
                       {"version", stored.revision},
                       {"code", voucher.code},
@@ -178,9 +178,9 @@ json::Object voucher_json(const shop::StoredVoucher& stored, base::WallMs now_ms
   return object;
 }
 
-api::Result voucher_response(api::Call& call, const absl::StatusOr<shop::VoucherResult>& result,
+api::Result voucher_response(api::Call& call, const absl::StatusOr<selling::VoucherResult>& result,
                              int status = 200) {
-  using Outcome = shop::VoucherResult::Outcome;
+  using Outcome = selling::VoucherResult::Outcome;
   BOOKSTORE_RETURN_IF_ERROR(result.status());
   switch (result->outcome) {
     case Outcome::kDone:
@@ -197,10 +197,10 @@ api::Result voucher_response(api::Call& call, const absl::StatusOr<shop::Voucher
           "action_refused", "Another voucher has this code.",
           {{"/code", "taken", "Another voucher has this code. Edit it, or choose another code."}});
     case Outcome::kTableFull:
-      return api::problem("action_refused", absl::StrCat("The shop has ", shop::kVouchersMax,
+      return api::problem("action_refused", absl::StrCat("The shop has ", selling::kVouchersMax,
                                                          " vouchers. Delete unused ones first."));
   }
-  const shop::StoredVoucher& stored = result->stored;
+  const selling::StoredVoucher& stored = result->stored;
   http::Response response =
       http::json_response(status, voucher_json(stored, call.clock().wall_ms()));
   response.headers.set("ETag", absl::StrCat("\"", stored.revision, "\""));
@@ -236,7 +236,8 @@ absl::StatusOr<std::vector<std::string>> resolve_excluded_books(
   std::vector<std::string> forms;
   for (const std::string& name : names)
     std::ranges::move(book_name_forms(name), std::back_inserter(forms));
-  BOOKSTORE_ASSIGN_OR_RETURN(auto found, shop::find_book_ids(call.pool(), forms, call.deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto found,
+                             selling::find_book_ids(call.pool(), forms, call.deadline()));
   for (const std::string& id : kept) found[id].push_back(id);
   std::set<std::string> ids;
   std::vector<http::ProblemError> errors;
@@ -248,10 +249,10 @@ absl::StatusOr<std::vector<std::string>> resolve_excluded_books(
     }
     if (matches == 0) errors.push_back(unknown_excluded_book(at, names[at]));
   }
-  if (ids.size() > shop::kExcludedBooksMax) {
+  if (ids.size() > selling::kExcludedBooksMax) {
     errors.push_back(
         {"/excluded_books", "too_many",
-         absl::StrCat("At most ", shop::kExcludedBooksMax, " books can be excluded.")});
+         absl::StrCat("At most ", selling::kExcludedBooksMax, " books can be excluded.")});
   }
   if (errors.empty()) return std::vector(ids.begin(), ids.end());
   return api::problem("validation_failed", "", errors);
@@ -259,8 +260,9 @@ absl::StatusOr<std::vector<std::string>> resolve_excluded_books(
 
 // Returns the voucher in the request's body. `current` is the voucher that it replaces, or has an
 // empty code.
-absl::StatusOr<shop::Voucher> read_voucher_body(api::Call& call, const shop::Voucher& current) {
-  shop::Voucher voucher;
+absl::StatusOr<selling::Voucher> read_voucher_body(api::Call& call,
+                                                   const selling::Voucher& current) {
+  selling::Voucher voucher;
   const auto read = [&](FieldReader& reader) {
     voucher = read_voucher_input(reader);
     if (!voucher.code.empty() && !current.code.empty() && voucher.code != current.code)
@@ -290,15 +292,15 @@ constexpr api::Route kListVouchers{
 api::JsonResult get_vouchers(api::Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto cursor, call.id_cursor());
   BOOKSTORE_ASSIGN_OR_RETURN(const int64_t limit, call.number("limit"));
-  shop::VoucherQuery query{.before_id = cursor.value_or(INT64_MAX),
-                           .code_part = absl::AsciiStrToUpper(call.parameter("q").value_or("")),
-                           .limit = static_cast<size_t>(limit) + 1};
+  selling::VoucherQuery query{.before_id = cursor.value_or(INT64_MAX),
+                              .code_part = absl::AsciiStrToUpper(call.parameter("q").value_or("")),
+                              .limit = static_cast<size_t>(limit) + 1};
   // No code has such a character, and the database would reject some of them.
   std::ranges::replace_if(
       query.code_part, [](char c) { return !absl::ascii_isprint(static_cast<unsigned char>(c)); },
       '?');
   BOOKSTORE_ASSIGN_OR_RETURN(const auto vouchers,
-                             shop::list_vouchers(call.pool(), query, call.deadline()));
+                             selling::list_vouchers(call.pool(), query, call.deadline()));
   return api::page(
       vouchers, static_cast<size_t>(limit),
       [](const auto& stored) { return std::to_string(stored.id); },
@@ -323,8 +325,9 @@ constexpr api::Route kAddVoucher{
 api::Result post_voucher(api::Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto voucher, read_voucher_body(call, {}));
   base::SystemRandom random;
-  if (voucher.code.empty()) voucher.code = shop::make_voucher_code(random);
-  return voucher_response(call, shop::create_voucher(call.pool(), voucher, call.deadline()), 201);
+  if (voucher.code.empty()) voucher.code = selling::make_voucher_code(random);
+  return voucher_response(call, selling::create_voucher(call.pool(), voucher, call.deadline()),
+                          201);
 }
 
 constexpr api::Parameter kVoucherId{"id", R"({"type": "integer", "minimum": 1})",
@@ -349,7 +352,7 @@ constexpr api::Route kGetVoucher{
 };
 api::Result get_voucher(api::Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(const int64_t id, voucher_id_of(call));
-  return voucher_response(call, shop::read_voucher(call.pool(), id, call.deadline()));
+  return voucher_response(call, selling::read_voucher(call.pool(), id, call.deadline()));
 }
 
 constexpr api::Route kReplaceVoucher{
@@ -378,13 +381,13 @@ constexpr api::Route kReplaceVoucher{
 api::Result put_voucher(api::Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(const int64_t id, voucher_id_of(call));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto current,
-                             shop::read_voucher(call.pool(), id, call.deadline()));
-  if (current.outcome != shop::VoucherResult::Outcome::kDone)
+                             selling::read_voucher(call.pool(), id, call.deadline()));
+  if (current.outcome != selling::VoucherResult::Outcome::kDone)
     return voucher_response(call, current);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto voucher, read_voucher_body(call, current.stored.voucher));
   const auto revision = api::required_revision(call.request());
   return voucher_response(
-      call, shop::replace_voucher(call.pool(), id, revision, voucher, call.deadline()));
+      call, selling::replace_voucher(call.pool(), id, revision, voucher, call.deadline()));
 }
 
 constexpr api::Route kDeleteVoucher{
@@ -402,7 +405,7 @@ constexpr api::Route kDeleteVoucher{
 };
 api::Result delete_voucher(api::Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(const int64_t id, voucher_id_of(call));
-  return voucher_response(call, shop::remove_voucher(call.pool(), id, call.deadline()));
+  return voucher_response(call, selling::remove_voucher(call.pool(), id, call.deadline()));
 }
 
 }  // namespace
@@ -415,4 +418,4 @@ void add_voucher_routes(api::Routes& routes) {
   routes.add(kDeleteVoucher, delete_voucher);
 }
 
-}  // namespace bookstore::ordering_routes
+}  // namespace bookstore::order_routes

@@ -20,9 +20,9 @@ class VoucherRoutesTest : public ApiTest {
                 {{"Authorization", operator_bearer()}, {"If-Match", if_match}}, body);
   }
   static json::Value parsed(const http::Response& response) { return *json::parse(response.body); }
-  static std::optional<shop::Voucher> lookup(const std::string& code) {
-    return *shop::find_voucher(TestDatabase::shared().pool(), code,
-                               TestDatabase::shared().deadline());
+  static std::optional<selling::Voucher> lookup(const std::string& code) {
+    return *selling::find_voucher(TestDatabase::shared().pool(), code,
+                                  TestDatabase::shared().deadline());
   }
   http::Response buy_with(const std::string& code) {
     json::Object body = cart();
@@ -135,7 +135,7 @@ TEST_F(VoucherRoutesTest, PutAcceptsWhatGetReturnsAndIgnoresReadOnlyFields) {
 
 TEST_F(VoucherRoutesTest, PutAcceptsTheLargestVoucher) {
   std::vector<catalogue::Book> books;
-  for (size_t i = 1; i < shop::kExcludedBooksMax; ++i)
+  for (size_t i = 1; i < selling::kExcludedBooksMax; ++i)
     books.push_back(book("b" + std::to_string(i), std::string(500, '"'), "Li Na"));
   put(books);
   sql("INSERT INTO orders.voucher (code, percentage_basis_points, excluded_book_ids) "

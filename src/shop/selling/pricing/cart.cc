@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 __extension__ using WideAmount = __int128;
@@ -242,4 +242,4 @@ std::variant<PricedCart, Refusal> price_cart(const Settings& settings, PaymentPr
                     jurisdiction_of(settings, *zone, to, now_ms)};
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

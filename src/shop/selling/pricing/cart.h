@@ -14,7 +14,7 @@
 #include "selling/vouchers/voucher.h"
 
 // Applies the shop's settings and a voucher to a cart. Pure.
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 // The arithmetic of an order's total (ADR 88). Amounts are integers in minor units and are never
 // negative. Products have 128 bits. All functions are pure.
@@ -142,4 +142,4 @@ enum class Refusal : uint8_t {
 std::variant<PricedCart, Refusal> price_cart(const Settings& settings, PaymentProvider provider,
                                              const Cart& cart, base::WallMs now_ms);
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -6,7 +6,7 @@
 #include "base/random.h"
 #include "gtest/gtest.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 using Amounts = std::vector<int64_t>;
@@ -397,4 +397,4 @@ TEST_F(CartPricing, LongestPostalPrefixWinsOverTheTypedRegion) {
 }
 
 }  // namespace
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -1,4 +1,4 @@
-# Reads the settings file. It is apart from shop_core, because it uses the address tables.
+# Reads the settings file. It is apart from selling_core, because it uses the address tables.
 file(GLOB legal_pages CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/data/legal.example/*.md")
 set(BOOKSTORE_EXAMPLE_FILES "")
 foreach(file "${CMAKE_SOURCE_DIR}/data/shop.example.toml" ${legal_pages})
@@ -10,11 +10,11 @@ foreach(file "${CMAKE_SOURCE_DIR}/data/shop.example.toml" ${legal_pages})
 endforeach()
 configure_file(example_files.cc.in example_files.cc @ONLY)
 
-bookstore_library(NAME shop_settings LAYER 3
+bookstore_library(NAME selling_settings LAYER 3
   HDRS field.h settings_file.h
   SRCS field.cc settings_file.cc "${CMAKE_CURRENT_BINARY_DIR}/example_files.cc"
-  DEPS base catalogue_core covers_core i18n markup money shop_core validation
+  DEPS base catalogue_core covers_core i18n markup money selling_core validation
   EXTERNAL absl toml)
 
-bookstore_test(NAME shop_settings_test LABELS fast pure DEPS shop_settings validation
+bookstore_test(NAME selling_settings_test LABELS fast pure DEPS selling_settings validation
   SRCS settings_file_test.cc)

@@ -11,7 +11,7 @@
 #include "base/text/clean_text.h"
 #include "i18n/locale_data.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 std::string list_of(const auto& names) {
@@ -140,4 +140,4 @@ base::WallMs Field::time_ms(const std::string& time_zone) const {
   return node_->is_date() ? i18n::from_local_ms(time_zone, time_ms) : time_ms;
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

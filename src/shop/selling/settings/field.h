@@ -11,7 +11,7 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 // A value of a TOML document, possibly absent, with its position for error messages.
 //
@@ -59,4 +59,4 @@ class Field {
   uint32_t line_ = 1;  // Of the enclosing table if the value is absent.
 };
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

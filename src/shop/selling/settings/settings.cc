@@ -8,7 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "base/text/clean_text.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 const std::string& taxing_country(const Settings& settings, const Zone& zone,
@@ -159,4 +159,4 @@ bool have_same_charges(const Settings& settings, const Destination& first,
          });
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -15,7 +15,7 @@
 
 // The owner's settings: who sells, where to, at which delivery prices and with which tax. Plain
 // values without I/O; settings_file.h reads them from a file.
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 // In a list of countries or as a currency: all that are not listed elsewhere.
 inline constexpr std::string_view kAllOthers = "*";
@@ -176,4 +176,4 @@ class ActiveSettings {
   std::shared_ptr<const Settings> current_;
 };
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

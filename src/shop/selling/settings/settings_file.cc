@@ -19,7 +19,7 @@
 #include "selling/settings/field.h"
 #include "validation/country.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 namespace fs = std::filesystem;
@@ -424,4 +424,4 @@ const Settings& example_settings() {
   return kExample;
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

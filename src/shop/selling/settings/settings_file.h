@@ -11,7 +11,7 @@
 #include "selling/settings/settings.h"
 
 // Reads the settings file (docs/selling.md) and the legal pages and logo beside it. Thread-safe.
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 // Returns the contents of a file, or NotFound if it does not exist.
 using FileReader = std::function<absl::StatusOr<std::string>(const std::filesystem::path&)>;
@@ -36,4 +36,4 @@ inline constexpr char kSettingsFileName[] = "shop.toml";
 const std::map<std::string, std::string>& example_files();
 const Settings& example_settings();
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

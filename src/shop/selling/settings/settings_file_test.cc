@@ -5,7 +5,7 @@
 #include "absl/strings/str_replace.h"
 #include "validation/country.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 using ::testing::HasSubstr;
@@ -190,4 +190,4 @@ TEST(ExampleSettings, SellEverywhereInAnyCurrencyWithFreeStandardDeliveryToGerma
 }
 
 }  // namespace
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

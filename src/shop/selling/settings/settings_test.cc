@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 TEST(Settings, ListedCountryOrCurrencyWinsOverTheWildcard) {
@@ -53,4 +53,4 @@ TEST(Settings, MostSpecificValidTaxRateWinsInAnyOrderOfTheRates) {
 }
 
 }  // namespace
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

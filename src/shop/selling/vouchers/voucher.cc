@@ -4,7 +4,7 @@
 
 #include "absl/strings/ascii.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 std::optional<std::string> normalise_voucher_code(std::string_view text) {
   std::string code(text);
@@ -26,4 +26,4 @@ std::string make_voucher_code(base::Random& random) {
   return code;
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

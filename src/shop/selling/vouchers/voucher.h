@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 inline constexpr size_t kVoucherCodeLengthMin = 6;
 inline constexpr size_t kVoucherCodeLengthMax = 32;
@@ -44,4 +44,4 @@ std::optional<std::string> normalise_voucher_code(std::string_view text);
 // Returns a code with 60 random bits and without the easily confused characters 0, O, 1 and I.
 std::string make_voucher_code(base::Random& random);
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -7,7 +7,7 @@
 #include "base/random.h"
 #include "crypto/hash.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 std::string random_hash_key() {
@@ -53,4 +53,4 @@ uint64_t VoucherAttempts::key_of(std::string_view client_ip, int ipv4_bits, int 
   return key;
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -9,7 +9,7 @@
 #include "resilience/token_buckets.h"
 #include "telemetry/metrics.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 // Limits the guessing of voucher codes (docs/adr/0089). Quotes and checkouts must share one object.
 // It has a fixed size of 3 MiB. Thread-safe.
@@ -48,4 +48,4 @@ class VoucherAttempts {
   resilience::TokenBuckets clients_{kClientRate}, networks_{kNetworkRate}, shop_{kShopRate};
 };
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -8,7 +8,7 @@
 
 #include "tests/fakes/base/fake_clock.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 class VoucherAttemptsTest : public testing::Test {
@@ -70,4 +70,4 @@ TEST_F(VoucherAttemptsTest, AttackFromManyNetworksSlowsGuessingButNotKnownCodes)
 }
 
 }  // namespace
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -3,7 +3,7 @@
 #include "base/status.h"
 #include "postgres/decode.h"
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 BOOST_DESCRIBE_STRUCT(Voucher, (),
                       (code, currency, amount_minor, percentage_basis_points, minimum_minor,
@@ -150,4 +150,4 @@ absl::StatusOr<std::map<std::string, std::vector<std::string>>> find_book_ids(
   return ids;
 }
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

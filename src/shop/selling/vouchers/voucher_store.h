@@ -13,7 +13,7 @@
 
 // The table orders.voucher. All functions block on the database, return its errors and are
 // thread-safe. A voucher that is written must satisfy the rules and limits in voucher.h.
-namespace bookstore::shop {
+namespace bookstore::selling {
 
 inline constexpr int64_t kVouchersMax = 100'000;
 
@@ -70,4 +70,4 @@ absl::StatusOr<VoucherResult> remove_voucher(postgres::Pool& pool, int64_t id,
 absl::StatusOr<std::map<std::string, std::vector<std::string>>> find_book_ids(
     postgres::Pool& pool, const std::vector<std::string>& names, base::Deadline deadline);
 
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

@@ -4,7 +4,7 @@
 
 #include <set>
 
-namespace bookstore::shop {
+namespace bookstore::selling {
 namespace {
 
 TEST(VoucherCode, IgnoresCaseAndSurroundingSpaces) {
@@ -36,4 +36,4 @@ TEST(VoucherCode, GeneratedCodesAreValidDistinctAndUse32Characters) {
 }
 
 }  // namespace
-}  // namespace bookstore::shop
+}  // namespace bookstore::selling

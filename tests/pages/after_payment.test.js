@@ -21,15 +21,21 @@ async function ship(page, id, fields) {
 }
 
 async function keptMail(page, id, kind) {
-  const find = async () => (await adminApi(page, 'GET', `messages?order_id=${id}`)).items.find((message) => message.kind === kind);
+  const find = async () =>
+    (await adminApi(page, 'GET', `messages?order_id=${id}`)).items.find((message) => message.kind === kind);
   return adminApi(page, 'GET', `messages/${(await eventually(page, find)).id}`);
 }
 
 async function checkWidths(page, name) {
   for (const width of [320, 1280]) {
     await page.setViewportSize({ width, height: 900 });
-    if (process.env.PICTURES) await page.screenshot({ path: `${process.env.PICTURES}/${name}-${width}.png`, fullPage: true });
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth), 0, `overflow at ${width} px`);
+    if (process.env.PICTURES)
+      await page.screenshot({ path: `${process.env.PICTURES}/${name}-${width}.png`, fullPage: true });
+    assert.equal(
+      await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth),
+      0,
+      `overflow at ${width} px`,
+    );
   }
   assert.deepEqual(await accessible(page), []);
 }
@@ -41,7 +47,10 @@ test('a paid order can be cancelled, and then appears as cancelled and refunded'
   await button(page, 'Yes, cancel it').click();
   await hasHeading(page, 'Cancelled.');
   assert.equal(await page.getByText('Nothing was charged').count(), 0);
-  await eventually(page, async () => (await adminApi(page, 'GET', `orders/${id}/fulfilment`)).refunds[0].status === 'succeeded');
+  await eventually(
+    page,
+    async () => (await adminApi(page, 'GET', `orders/${id}/fulfilment`)).refunds[0].status === 'succeeded',
+  );
   await page.reload();
   await page.getByText(/We have refunded €\d/).waitFor();
   await checkWidths(page, 'cancelled');
@@ -56,7 +65,10 @@ test('a cancellation after a shipment is too late, and the page then offers trac
   await button(page, 'Yes, cancel it').click();
   await hasHeading(page, 'Your order has been shipped.');
   await page.getByText('It was too late to cancel.').waitFor();
-  assert.equal(await page.getByRole('link', { name: 'Track the parcel' }).getAttribute('href'), 'https://track.example/JJD0123456789');
+  assert.equal(
+    await page.getByRole('link', { name: 'Track the parcel' }).getAttribute('href'),
+    'https://track.example/JJD0123456789',
+  );
   await button(page, 'Withdraw from contract here').click();
   await page.getByLabel('Message to us').fill('I already own it.');
   await checkWidths(page, 'withdrawal');
@@ -80,7 +92,12 @@ test('the receipt of a partly shipped order opens in a new tab, in the language 
 });
 
 test('the checkout sends the language of the page and not that of the browser', async (t) => {
-  const page = await toCheckout(t, { options: { locale: 'de-DE', before: (blank) => blank.addInitScript(() => localStorage.setItem('bookstore.language', 'en')) } });
+  const page = await toCheckout(t, {
+    options: {
+      locale: 'de-DE',
+      before: (blank) => blank.addInitScript(() => localStorage.setItem('bookstore.language', 'en')),
+    },
+  });
   await waitForTotal(page);
   const [request] = await Promise.all([page.waitForRequest('**/v1/checkout'), buy(page).click()]);
   assert.equal(request.headers()['accept-language'], 'en');
@@ -98,7 +115,7 @@ test('a link from an e-mail opens the orders on another device, also after a mai
   const scanner = await visit(t, path);
   await scanner.locator('.orders li').waitFor();
 
-  await page.goto(path);  // Changes only the fragment of the open page.
+  await page.goto(path); // Changes only the fragment of the open page.
   await page.locator('.orders li').waitFor();
   assert.equal(new URL(page.url()).hash, '');
   await checkWidths(page, 'link-opened');

@@ -7,7 +7,8 @@ import { firefox } from 'playwright-for-firefox';
 import { buy, fillIn, hasHeading, launch, newShopper, totalsText, visit, waitForTotal } from './shopper.js';
 
 // This channel controls an unmodified Firefox through WebDriver BiDi.
-const launchFirefox = () => firefox.launch({ channel: 'moz-firefox', executablePath: process.env.FIREFOX ?? '/usr/bin/firefox-esr' });
+const launchFirefox = () =>
+  firefox.launch({ channel: 'moz-firefox', executablePath: process.env.FIREFOX ?? '/usr/bin/firefox-esr' });
 
 async function purchase(page, checkStep) {
   await page.getByRole('region', { name: 'New books' }).waitFor();
@@ -38,7 +39,10 @@ async function purchase(page, checkStep) {
   assert.ok((await totalsText(page)).includes(total), total);
 }
 
-for (const [name, start] of [['Chromium', launch], ['Firefox', launchFirefox]]) {
+for (const [name, start] of [
+  ['Chromium', launch],
+  ['Firefox', launchFirefox],
+]) {
   test(name, async (outer) => {
     const using = await start();
     outer.after(() => using.close());
@@ -46,8 +50,13 @@ for (const [name, start] of [['Chromium', launch], ['Firefox', launchFirefox]]) 
       // Firefox still initialises its new profile while the first pages load.
       const page = await visit(t, '/', { using, before: (blank) => blank.setDefaultTimeout(60_000) });
       await purchase(page, async (step) => {
-        if (process.env.PICTURES) await page.screenshot({ path: `${process.env.PICTURES}/${name}-${step}.png`, fullPage: true });
-        assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth), 0, `overflow at ${step}`);
+        if (process.env.PICTURES)
+          await page.screenshot({ path: `${process.env.PICTURES}/${name}-${step}.png`, fullPage: true });
+        assert.equal(
+          await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth),
+          0,
+          `overflow at ${step}`,
+        );
       });
     });
   });

@@ -15,12 +15,21 @@ test('search updates on each keystroke and matches word prefixes', async (t) => 
   await page.getByRole('link', { name: 'A Wizard of Earthsea' }).waitFor();
 });
 
-for (const [subject, path, api] of [['search', '/?q=left+hand+of+darkness', /v1\/books\?q=/], ['book page', '/books/bk_0267', '**/v1/books/bk_0267']]) {
+for (const [subject, path, api] of [
+  ['search', '/?q=left+hand+of+darkness', /v1\/books\?q=/],
+  ['book page', '/books/bk_0267', '**/v1/books/bk_0267'],
+]) {
   test(`a rate-limited ${subject} is requested again and not shown as missing`, async (t) => {
-    const limitOnce = (page) => page.route(api, (route) => route.fulfill({ status: 429, json: { code: 'rate_limited', retryable: true } }), { times: 1 });
+    const limitOnce = (page) =>
+      page.route(api, (route) => route.fulfill({ status: 429, json: { code: 'rate_limited', retryable: true } }), {
+        times: 1,
+      });
     const page = await visit(t, path, { before: limitOnce });
     await page.getByText('We cannot reach the shop').first().waitFor();
-    await page.getByRole(subject === 'search' ? 'link' : 'heading', { name: 'The Left Hand of Darkness' }).first().waitFor();
+    await page
+      .getByRole(subject === 'search' ? 'link' : 'heading', { name: 'The Left Hand of Darkness' })
+      .first()
+      .waitFor();
   });
 }
 
@@ -43,7 +52,21 @@ test('the total and filter counts come from a single request', async (t) => {
   await page.route('**/v1/books?*', async (route) => {
     requests.push(route.request().url());
     const response = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...response, total: 98765, counts: { language: [{ value: 'en', count: 60000 }, { value: 'fr', count: 5 }], subject: [], max_price: [{ value: '1000', count: 12 }], in_stock: [] } } });
+    await route.fulfill({
+      json: {
+        ...response,
+        total: 98765,
+        counts: {
+          language: [
+            { value: 'en', count: 60000 },
+            { value: 'fr', count: 5 },
+          ],
+          subject: [],
+          max_price: [{ value: '1000', count: 12 }],
+          in_stock: [],
+        },
+      },
+    });
   });
   await page.goto('/');
   await page.getByText('98,765 books').waitFor();
@@ -71,7 +94,7 @@ test('Back restores the results and the scroll position', async (t) => {
   await page.goBack();
   await link.waitFor();
   assert.equal(await link.textContent(), title);
-  assert.ok(Math.abs(await page.evaluate(() => scrollY) - scrollPosition) < 5);
+  assert.ok(Math.abs((await page.evaluate(() => scrollY)) - scrollPosition) < 5);
 });
 
 test('the book page lists similar books with prices and reasons', async (t) => {
@@ -90,7 +113,7 @@ test('the cart survives a browser restart, and a removal can be undone', async (
   const reopened = await visit(t, '/cart', { storageState: state });
   await reopened.getByRole('button', { name: 'Remove Dune' }).click();
   await reopened.getByText('Dune was removed from your cart.').waitFor();
-  await reopened.keyboard.press('Enter');  // The undo button has the focus.
+  await reopened.keyboard.press('Enter'); // The undo button has the focus.
   await reopened.getByLabel('Copies of Dune').waitFor();
   assert.deepEqual(await reopened.locator('.line h2').allTextContents(), ['Dune', 'Cosmos']);
   await reopened.getByRole('button', { name: 'One copy more of Dune' }).click();

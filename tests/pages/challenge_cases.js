@@ -36,7 +36,10 @@ export function defineChallengeTests({ toCheckout, enterCard }) {
 
   test('a challenge resumes after a reload, and passing it completes the order and empties the cart', async (t) => {
     const { page, cart, orders, totals } = await toChallenge(t);
-    const check = page.waitForResponse(async (response) => response.url().endsWith('/payment') && 'client_secret' in await response.json().catch(() => ({})));
+    const check = page.waitForResponse(
+      async (response) =>
+        response.url().endsWith('/payment') && 'client_secret' in (await response.json().catch(() => ({}))),
+    );
     await page.reload();
     const { client_secret: secret } = await (await check).json();
     await challenge(page).waitFor();
@@ -47,7 +50,10 @@ export function defineChallengeTests({ toCheckout, enterCard }) {
     await hasHeading(page, 'Paid, and ready to go out.');
     assert.equal(await totalsText(page), totals);
     assert.equal((await storedState(page)).cart, undefined);
-    assert.deepEqual(orders.map(({ card, payment }) => [card, payment.method.slice(0, 3)]), [[undefined, 'pm_']]);
+    assert.deepEqual(
+      orders.map(({ card, payment }) => [card, payment.method.slice(0, 3)]),
+      [[undefined, 'pm_']],
+    );
   });
 
   test('a failed challenge keeps the cart and the form, and another card completes the order', async (t) => {
@@ -84,7 +90,9 @@ export function defineChallengeTests({ toCheckout, enterCard }) {
       const request = route.request();
       if (request.method() === 'GET') return route.continue();
       sent.push(`${request.headers()['idempotency-key']} ${request.postDataJSON().payment.method}`);
-      return available ? route.continue() : route.fulfill({ status: 503, json: { code: 'payment_unavailable', retryable: true, retry_after_ms: 300 } });
+      return available
+        ? route.continue()
+        : route.fulfill({ status: 503, json: { code: 'payment_unavailable', retryable: true, retry_after_ms: 300 } });
     });
     await buy(page).click();
     await page.getByText('Our checkout is held up').waitFor();

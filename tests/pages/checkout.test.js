@@ -2,7 +2,22 @@
 // declines.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DECLINED, SLOW_CAPTURE, addToCart, allStorage, buy, fillIn, hasHeading, newCard, newShopper, sentOrders, storedState, toCheckout, visit, waitForTotal } from './shopper.js';
+import {
+  DECLINED,
+  SLOW_CAPTURE,
+  addToCart,
+  allStorage,
+  buy,
+  fillIn,
+  hasHeading,
+  newCard,
+  newShopper,
+  sentOrders,
+  storedState,
+  toCheckout,
+  visit,
+  waitForTotal,
+} from './shopper.js';
 
 const orderIdOf = (page) => /\/orders\/(ord_\w{26})$/.exec(page.url())?.[1];
 
@@ -17,7 +32,13 @@ async function waitUntilPaid(page) {
 test('checkout works with the keyboard alone', async (t) => {
   const page = await visit(t);
   const { keyboard } = page;
-  const focused = () => page.evaluate(() => document.activeElement.textContent || document.activeElement.getAttribute('aria-label') || document.activeElement.name);
+  const focused = () =>
+    page.evaluate(
+      () =>
+        document.activeElement.textContent ||
+        document.activeElement.getAttribute('aria-label') ||
+        document.activeElement.name,
+    );
   const tabTo = async (text) => {
     for (let presses = 0; presses < 40; presses++) {
       if ((await focused()).startsWith(text)) return;
@@ -28,7 +49,7 @@ test('checkout works with the keyboard alone', async (t) => {
   await tabTo('q');
   await keyboard.type('left hand of dark');
   await page.getByRole('link', { name: 'The Left Hand of Darkness' }).waitFor();
-  await keyboard.press('Enter');  // Moves the focus past the filters.
+  await keyboard.press('Enter'); // Moves the focus past the filters.
   await tabTo('The Left Hand of Darkness');
   await keyboard.press('Enter');
   await hasHeading(page, 'The Left Hand of Darkness');
@@ -42,7 +63,16 @@ test('checkout works with the keyboard alone', async (t) => {
   await hasHeading(page, 'Check out');
   const shopper = newShopper();
   await tabTo('/customer/email');
-  for (const value of [shopper['E-mail'], 'Ada Reader', 'Ireland', shopper['Street and number'], '', 'Dublin', '', 'D02 AF30']) {
+  for (const value of [
+    shopper['E-mail'],
+    'Ada Reader',
+    'Ireland',
+    shopper['Street and number'],
+    '',
+    'Dublin',
+    '',
+    'D02 AF30',
+  ]) {
     await keyboard.type(value);
     await keyboard.press('Tab');
   }
@@ -83,7 +113,7 @@ test('a lost response is retried with the same idempotency key', async (t) => {
   const keys = [];
   await page.route('**/v1/checkout', async (route) => {
     keys.push(route.request().headers()['idempotency-key']);
-    const response = await route.fetch();  // The server receives the order.
+    const response = await route.fetch(); // The server receives the order.
     // The first response is dropped.
     return keys.length === 1 ? route.abort('connectionreset') : route.fulfill({ response: response });
   });
@@ -105,10 +135,15 @@ async function reloadDuringCheckout(t, respondToQuery) {
   });
   await buy(page).click();
   await page.getByRole('button', { name: 'Placing your order' }).waitFor();
-  await assert.doesNotReject(async () => { while (!order) await page.waitForTimeout(20); });
+  await assert.doesNotReject(async () => {
+    while (!order) await page.waitForTimeout(20);
+  });
   const card = (await page.getByLabel('Card number').inputValue()).replaceAll(' ', '');
   const stored = await allStorage(page);
-  assert.ok(stored.includes('Lombard Street') && !stored.replaceAll(' ', '').includes(card), 'browser storage must contain the address but not the card number');
+  assert.ok(
+    stored.includes('Lombard Street') && !stored.replaceAll(' ', '').includes(card),
+    'browser storage must contain the address but not the card number',
+  );
   await page.reload();
   return { page, order: () => order };
 }
@@ -138,14 +173,18 @@ test('an order shows only its status in another browser and after the data is re
 });
 
 test('a reload during checkout restores the form if no order exists', async (t) => {
-  const { page } = await reloadDuringCheckout(t, (route) => route.fulfill({ status: 404, json: { code: 'no_such_purchase', status: 404, retryable: false } }));
+  const { page } = await reloadDuringCheckout(t, (route) =>
+    route.fulfill({ status: 404, json: { code: 'no_such_purchase', status: 404, retryable: false } }),
+  );
   await page.getByText('Your order had not arrived when you left the checkout. Nothing was charged.').waitFor();
   assert.equal(await page.getByLabel('Full name').inputValue(), 'Ada Reader');
   assert.equal(await page.getByLabel('Card number').inputValue(), '');
 });
 
 test('a reload during checkout without the status query does not order twice', async (t) => {
-  const { page, order } = await reloadDuringCheckout(t, (route) => route.fulfill({ status: 405, json: { code: 'method_not_allowed', status: 405 } }));
+  const { page, order } = await reloadDuringCheckout(t, (route) =>
+    route.fulfill({ status: 405, json: { code: 'method_not_allowed', status: 405 } }),
+  );
   await page.getByText('This page was closed while your order was on its way.').waitFor();
   await page.unroute('**/v1/checkout');
   // A different card.
@@ -166,7 +205,7 @@ test('a decline restores the cart, and a second card completes the order', async
   await hasHeading(page, 'Your bank declined the payment.');
   assert.equal((await storedState(page)).cart.key, key);
   await page.getByRole('link', { name: 'Pay with another card' }).click();
-  assert.equal(await page.getByLabel('Street and number').inputValue() !== '', true);
+  assert.equal((await page.getByLabel('Street and number').inputValue()) !== '', true);
   await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });
   await buy(page).click();
   await waitUntilPaid(page);

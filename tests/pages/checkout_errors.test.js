@@ -4,18 +4,50 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { addToCart, buy, fillIn, newCard, storedState, toCheckout, visit, waitForTotal } from './shopper.js';
 
-const focused = (page) => page.evaluate(() => document.activeElement.labels?.[0]?.textContent ?? document.activeElement.className);
-const formValues = (page) => page.locator('form input').evaluateAll((fields) => fields.map(({ name, value }) => [name, value]));
+const focused = (page) =>
+  page.evaluate(() => document.activeElement.labels?.[0]?.textContent ?? document.activeElement.className);
+const formValues = (page) =>
+  page.locator('form input').evaluateAll((fields) => fields.map(({ name, value }) => [name, value]));
 
 const FIELD_ERROR_CASES = [
-  ['wrong card digit', { 'Card number': '4242424242424241' }, 'Card number', 'One digit is not right. Compare it with your card.'],
+  [
+    'wrong card digit',
+    { 'Card number': '4242424242424241' },
+    'Card number',
+    'One digit is not right. Compare it with your card.',
+  ],
   ['expired card', { 'Valid until': '0124' }, 'Valid until', 'This card has expired. Please use another one.'],
   ['short security code', { 'Security code': '12' }, 'Security code', 'The code of this card has 3 digits.'],
-  ['security code declined by the bank', { 'Card number': '4000000000000127' }, 'Security code', 'Your bank did not accept this code.'],
-  ['invalid postal code', { Eircode: 'XXXX' }, 'Eircode', 'We do not recognise this Eircode. It should look like D02 AF30.'],
-  ['e-mail address without @', { 'E-mail': 'ada.example.org' }, 'E-mail', 'Enter a complete e-mail address, such as ada@example.org.'],
-  ['e-mail address without a top-level domain', { 'E-mail': 'ada@example' }, 'E-mail', 'Enter a complete e-mail address, such as ada@example.org.'],
-  ['card number in the name field', { 'Full name': '4242 4242 4242 4242' }, 'Full name', 'This looks like a card number. It belongs further down.'],
+  [
+    'security code declined by the bank',
+    { 'Card number': '4000000000000127' },
+    'Security code',
+    'Your bank did not accept this code.',
+  ],
+  [
+    'invalid postal code',
+    { Eircode: 'XXXX' },
+    'Eircode',
+    'We do not recognise this Eircode. It should look like D02 AF30.',
+  ],
+  [
+    'e-mail address without @',
+    { 'E-mail': 'ada.example.org' },
+    'E-mail',
+    'Enter a complete e-mail address, such as ada@example.org.',
+  ],
+  [
+    'e-mail address without a top-level domain',
+    { 'E-mail': 'ada@example' },
+    'E-mail',
+    'Enter a complete e-mail address, such as ada@example.org.',
+  ],
+  [
+    'card number in the name field',
+    { 'Full name': '4242 4242 4242 4242' },
+    'Full name',
+    'This looks like a card number. It belongs further down.',
+  ],
 ];
 for (const [condition, fields, label, message] of FIELD_ERROR_CASES) {
   test(`${condition}: the field shows the message and gets the focus`, async (t) => {
@@ -53,7 +85,9 @@ test('all missing fields are reported together, and the first gets the focus', a
 });
 
 test('card and address errors are reported together', async (t) => {
-  const page = await toCheckout(t, { fields: { 'E-mail': 'ada@example', Eircode: 'XXXX', 'Card number': '4242424242424241', 'Valid until': '0124' } });
+  const page = await toCheckout(t, {
+    fields: { 'E-mail': 'ada@example', Eircode: 'XXXX', 'Card number': '4242424242424241', 'Valid until': '0124' },
+  });
   await buy(page).click();
   await page.getByText('4 fields need correcting.').waitFor();
 });
@@ -61,7 +95,12 @@ test('card and address errors are reported together', async (t) => {
 test('the expiry field accepts two- and four-digit years typed key by key', async (t) => {
   const page = await toCheckout(t);
   const until = page.getByLabel('Valid until');
-  for (const [keys, shown] of [['11/2031', '11 / 31'], ['1131', '11 / 31'], ['4 / 2030', '04 / 30'], ['420', '04 / 20']]) {
+  for (const [keys, shown] of [
+    ['11/2031', '11 / 31'],
+    ['1131', '11 / 31'],
+    ['4 / 2030', '04 / 30'],
+    ['420', '04 / 20'],
+  ]) {
     await until.fill('');
     await until.pressSequentially(keys);
     assert.equal(await until.inputValue(), shown);
@@ -85,12 +124,20 @@ test('billing address errors appear in the billing section', async (t) => {
 test('a book that sells out during checkout is removed from the total', async (t) => {
   const page = await toCheckout(t, { titles: ['Dune', 'Cosmos'] });
   const { cart } = await storedState(page);
-  await page.route('**/v1/checkout', (route) => route.fulfill({ status: 409, json: {
-    code: 'out_of_stock', status: 409, retryable: false, errors: [{ pointer: '/items/0/quantity', code: 'out_of_stock', detail: '“Dune” is sold out.' }],
-  } }));
+  await page.route('**/v1/checkout', (route) =>
+    route.fulfill({
+      status: 409,
+      json: {
+        code: 'out_of_stock',
+        status: 409,
+        retryable: false,
+        errors: [{ pointer: '/items/0/quantity', code: 'out_of_stock', detail: '“Dune” is sold out.' }],
+      },
+    }),
+  );
   await page.route(`**/v1/books/${cart.items[0].book_id}`, async (route) => {
     const response = await route.fetch();
-    await route.fulfill({ response: response, json: { ...await response.json(), available: 0 } });
+    await route.fulfill({ response: response, json: { ...(await response.json()), available: 0 } });
   });
   await waitForTotal(page);
   const before = await buy(page).textContent();
@@ -106,10 +153,11 @@ test('a book that sells out during checkout is removed from the total', async (t
 test('the cart limits the quantity to the available stock', async (t) => {
   const page = await visit(t, '/cart', {
     kept: { placed: [], cart: { key: '0123456789abcdef', items: [{ book_id: 'bk_0267', quantity: 99 }] } },
-    before: (blankPage) => blankPage.route('**/v1/books/*', async (route) => {
-      const response = await route.fetch();
-      await route.fulfill({ response: response, json: { ...await response.json(), available: 2 } });
-    }),
+    before: (blankPage) =>
+      blankPage.route('**/v1/books/*', async (route) => {
+        const response = await route.fetch();
+        await route.fulfill({ response: response, json: { ...(await response.json()), available: 2 } });
+      }),
   });
   await page.getByText('Only 2 left, so we changed 99 to 2.').waitFor();
   assert.equal(await page.getByLabel('Copies of The Left Hand of Darkness').inputValue(), '2');
@@ -117,12 +165,22 @@ test('the cart limits the quantity to the available stock', async (t) => {
 
 test('a cart in two currencies cannot proceed to checkout', async (t) => {
   const page = await visit(t, '/cart', {
-    kept: { placed: [], cart: { key: '0123456789abcdef', items: [{ book_id: 'bk_0267', quantity: 1 }, { book_id: 'bk_0022', quantity: 1 }] } },
-    before: (blankPage) => blankPage.route('**/v1/books/bk_0022', async (route) => {
-      const response = await route.fetch();
-      const book = await response.json();
-      await route.fulfill({ response: response, json: { ...book, price: { ...book.price, currency: 'CHF' } } });
-    }),
+    kept: {
+      placed: [],
+      cart: {
+        key: '0123456789abcdef',
+        items: [
+          { book_id: 'bk_0267', quantity: 1 },
+          { book_id: 'bk_0022', quantity: 1 },
+        ],
+      },
+    },
+    before: (blankPage) =>
+      blankPage.route('**/v1/books/bk_0022', async (route) => {
+        const response = await route.fetch();
+        const book = await response.json();
+        await route.fulfill({ response: response, json: { ...book, price: { ...book.price, currency: 'CHF' } } });
+      }),
   });
   await page.getByText('An order is paid in one currency.').waitFor();
   assert.equal(await page.getByRole('link', { name: 'Check out' }).count(), 0);
@@ -146,8 +204,11 @@ test('a price change must be confirmed before payment', async (t) => {
 test('checkout retries after 429 and shows the busy notice', async (t) => {
   const page = await toCheckout(t);
   let noticeSeen = false;
-  await page.route('**/v1/checkout', (route) => (noticeSeen ? route.continue()
-    : route.fulfill({ status: 429, json: { code: 'queue_full', status: 429, retryable: true, retry_after_ms: 500 } })));
+  await page.route('**/v1/checkout', (route) =>
+    noticeSeen
+      ? route.continue()
+      : route.fulfill({ status: 429, json: { code: 'queue_full', status: 429, retryable: true, retry_after_ms: 500 } }),
+  );
   await buy(page).click();
   await page.getByText('Many people are buying right now. Nothing was ordered yet.').waitFor();
   noticeSeen = true;
@@ -157,8 +218,14 @@ test('checkout retries after 429 and shows the busy notice', async (t) => {
 test('checkout retries after a rate limit and names the network as the cause', async (t) => {
   const page = await toCheckout(t);
   let noticeSeen = false;
-  await page.route('**/v1/checkout', (route) => (noticeSeen ? route.continue()
-    : route.fulfill({ status: 429, json: { code: 'rate_limited', status: 429, retryable: true, retry_after_ms: 500 } })));
+  await page.route('**/v1/checkout', (route) =>
+    noticeSeen
+      ? route.continue()
+      : route.fulfill({
+          status: 429,
+          json: { code: 'rate_limited', status: 429, retryable: true, retry_after_ms: 500 },
+        }),
+  );
   await buy(page).click();
   await page.getByText('Many orders are coming from your network right now. Nothing was ordered yet.').waitFor();
   noticeSeen = true;
@@ -168,8 +235,14 @@ test('checkout retries after a rate limit and names the network as the cause', a
 test('checkout retries after 503 and shows the outage notice', async (t) => {
   const page = await toCheckout(t);
   let noticeSeen = false;
-  await page.route('**/v1/checkout', (route) => (noticeSeen ? route.continue()
-    : route.fulfill({ status: 503, json: { code: 'payment_unavailable', status: 503, retryable: true, retry_after_ms: 500 } })));
+  await page.route('**/v1/checkout', (route) =>
+    noticeSeen
+      ? route.continue()
+      : route.fulfill({
+          status: 503,
+          json: { code: 'payment_unavailable', status: 503, retryable: true, retry_after_ms: 500 },
+        }),
+  );
   await buy(page).click();
   await page.getByText('Our checkout is held up for a moment. Nothing was ordered yet.').waitFor();
   noticeSeen = true;
@@ -177,10 +250,15 @@ test('checkout retries after 503 and shows the outage notice', async (t) => {
 });
 
 test('a fraud rejection shows a neutral message', async (t) => {
-  const page = await toCheckout(t, { titles: ['Dom Casmurro'], fields: { 'E-mail': 'xy@mailinator.com', 'Card number': newCard() } });
+  const page = await toCheckout(t, {
+    titles: ['Dom Casmurro'],
+    fields: { 'E-mail': 'xy@mailinator.com', 'Card number': newCard() },
+  });
   await page.route('**/v1/checkout', (route) => {
     const body = route.request().postDataJSON();
-    return route.continue({ postData: JSON.stringify({ ...body, items: [{ ...body.items[0], quantity: 99 }], expected_total: null }) });
+    return route.continue({
+      postData: JSON.stringify({ ...body, items: [{ ...body.items[0], quantity: 99 }], expected_total: null }),
+    });
   });
   await buy(page).click();
   await page.getByText('We cannot take this order. Nothing was charged.').waitFor();
@@ -198,7 +276,15 @@ test('search keeps its results while offline and then recovers', async (t) => {
 
 test('a closed checkout is reported after one request, and the button works again later', async (t) => {
   const page = await toCheckout(t);
-  await page.route('**/v1/checkout', (route) => route.fulfill({ status: 503, json: { code: 'checkout_closed', status: 503, retryable: true, retry_after_ms: 300 } }), { times: 1 });
+  await page.route(
+    '**/v1/checkout',
+    (route) =>
+      route.fulfill({
+        status: 503,
+        json: { code: 'checkout_closed', status: 503, retryable: true, retry_after_ms: 300 },
+      }),
+    { times: 1 },
+  );
   await buy(page).click();
   await page.getByText('Our checkout is closed for the moment.').waitFor();
   await buy(page).click();

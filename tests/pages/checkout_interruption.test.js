@@ -2,15 +2,30 @@
 // never order anything that the page no longer shows.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DECLINED, accessible, buy, fillIn, hasHeading, launch, newCard, storedState, toCheckout, visit } from './shopper.js';
+import {
+  DECLINED,
+  accessible,
+  buy,
+  fillIn,
+  hasHeading,
+  launch,
+  newCard,
+  storedState,
+  toCheckout,
+  visit,
+} from './shopper.js';
 
 // Submits a checkout that gets 503 until `shop.open` is set. Status queries reach the real server.
 async function submitWhileUnavailable(t, existingPage) {
-  const page = existingPage ?? await toCheckout(t);
+  const page = existingPage ?? (await toCheckout(t));
   const shop = { open: false, orders: [] };
   await page.route('**/v1/checkout', (route) => {
     if (route.request().method() === 'GET') return route.continue();
-    if (!shop.open) return route.fulfill({ status: 503, json: { code: 'payment_unavailable', status: 503, retryable: true, retry_after_ms: 300 } });
+    if (!shop.open)
+      return route.fulfill({
+        status: 503,
+        json: { code: 'payment_unavailable', status: 503, retryable: true, retry_after_ms: 300 },
+      });
     shop.orders.push(route.request().postDataJSON());
     return route.continue();
   });
@@ -23,8 +38,12 @@ async function submitWhileUnavailable(t, existingPage) {
 async function submitAndHoldRequest(t, fields) {
   const page = await toCheckout(t, { fields });
   let onRequest;
-  const intercepted = new Promise((resolve) => { onRequest = resolve; });
-  await page.route('**/v1/checkout', (route) => (route.request().method() === 'GET' ? route.continue() : onRequest(route)));
+  const intercepted = new Promise((resolve) => {
+    onRequest = resolve;
+  });
+  await page.route('**/v1/checkout', (route) =>
+    route.request().method() === 'GET' ? route.continue() : onRequest(route),
+  );
   await buy(page).click();
   const route = await intercepted;
   return { page, request: route.request(), arrive: () => route.continue() };
@@ -33,7 +52,8 @@ async function submitAndHoldRequest(t, fields) {
 const waitUntilStopped = (page) => page.getByText('We have stopped trying. Nothing was ordered.').waitFor();
 const waitUntilNotPlaced = (page) => page.getByText('Your order was not placed, and nothing was charged.').waitFor();
 const stop = (page) => page.getByRole('button', { name: 'Stop trying' }).click();
-const deliver = (page, request) => page.request.post('/v1/checkout', { headers: request.headers(), data: request.postData() });
+const deliver = (page, request) =>
+  page.request.post('/v1/checkout', { headers: request.headers(), data: request.postData() });
 
 async function anotherTab(page, path) {
   const other = await page.context().newPage();
@@ -114,7 +134,10 @@ test('a stop after a lost response finds the order', async (t) => {
 
 test('a status query that overtakes the order request is repeated', async (t) => {
   const { page, request } = await submitAndHoldRequest(t);
-  await Promise.all([page.waitForResponse((response) => response.url().endsWith('/v1/checkout') && response.status() === 404), page.reload()]);
+  await Promise.all([
+    page.waitForResponse((response) => response.url().endsWith('/v1/checkout') && response.status() === 404),
+    page.reload(),
+  ]);
   await deliver(page, request);
   await hasHeading(page, 'Paid, and ready to go out.');
 });
@@ -139,7 +162,7 @@ test('a second tab shows the pending attempt and redirects to the order', async 
   await other.getByText(/Ada Reader, \d+ Lombard Street/).waitFor();
   assert.deepEqual(await accessible(other), []);
   shop.open = true;
-  await other.waitForURL('**/orders/*', { timeout: 30_000 });  // The first tab's backoff can have grown to 10 s.
+  await other.waitForURL('**/orders/*', { timeout: 30_000 }); // The first tab's backoff can have grown to 10 s.
   await hasHeading(other, 'Paid, and ready to go out.');
   assert.equal(shop.orders.length, 1);
 });

@@ -1,18 +1,32 @@
 // Browser tests of the admin console. The admin token is read from BOOKSTORE_TOKEN_FILE.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FAULT_STATE, REVIEW, SCENES, STUCK, TIMELINE_ID, mockEvents, mockFraud, mockOrders, mockSession, mockTimeline } from './console_mocks.js';
+import {
+  FAULT_STATE,
+  REVIEW,
+  SCENES,
+  STUCK,
+  TIMELINE_ID,
+  mockEvents,
+  mockFraud,
+  mockOrders,
+  mockSession,
+  mockTimeline,
+} from './console_mocks.js';
 import { TOKEN, checkLayout, signIn } from './operator.js';
 import { accessible, hasHeading, visit } from './shopper.js';
 
 async function visitMocked(t, path, scene = 'healthy', options = {}) {
-  return visit(t, path, { ...options, before: async (page) => {
-    await mockSession(page, options.faultState, options.scopes);
-    await mockEvents(page, SCENES[scene]);
-    await mockOrders(page, options.onAction);
-    await mockTimeline(page);
-    await mockFraud(page);
-  } });
+  return visit(t, path, {
+    ...options,
+    before: async (page) => {
+      await mockSession(page, options.faultState, options.scopes);
+      await mockEvents(page, SCENES[scene]);
+      await mockOrders(page, options.onAction);
+      await mockTimeline(page);
+      await mockFraud(page);
+    },
+  });
 }
 
 test('the session survives a reload and ends on sign-out', async (t) => {
@@ -42,12 +56,25 @@ test('the audit log loads older entries and shows markup as text', async (t) => 
 });
 
 test('a token without a scope gets an explanation instead of the controls', async (t) => {
-  for (const [path, scope] of [['orders', 'orders'], ['fraud', 'orders'], ['catalogue', 'catalogue'], ['import', 'catalogue'], ['faults', 'cluster']]) {
+  for (const [path, scope] of [
+    ['orders', 'orders'],
+    ['fraud', 'orders'],
+    ['catalogue', 'catalogue'],
+    ['import', 'catalogue'],
+    ['faults', 'cluster'],
+  ]) {
     const page = await visitMocked(t, `/console/${path}`, 'healthy', { scopes: ['read'], faultState: FAULT_STATE });
     await page.getByText(`needs the scope ${scope}, which the token ada does not have.`).first().waitFor();
-    assert.equal(await page.locator('.decision, .drop, .in-place, .processes, .fraud .fields, .fraud .plain').count(), 0);
+    assert.equal(
+      await page.locator('.decision, .drop, .in-place, .processes, .fraud .fields, .fraud .plain').count(),
+      0,
+    );
   }
-  await (await visitMocked(t, '/console', 'healthy', { scopes: ['orders'] })).getByText('The console needs the scope read').waitFor();
+  await (
+    await visitMocked(t, '/console', 'healthy', { scopes: ['orders'] })
+  )
+    .getByText('The console needs the scope read')
+    .waitFor();
 });
 
 test('the cluster page reports a leader failure, the new leader and the rejected checkouts', async (t) => {
@@ -61,7 +88,8 @@ test('the cluster page reports a leader failure, the new leader and the rejected
 
 test('the first page separates currencies and leads to a problem of the system', async (t) => {
   const page = await visitMocked(t, '/console', 'leader failure');
-  const figures = async (currency) => (await page.getByRole('group', { name: `Sales in ${currency}` }).innerText()).replace(/\s+/g, ' ').trim();
+  const figures = async (currency) =>
+    (await page.getByRole('group', { name: `Sales in ${currency}` }).innerText()).replace(/\s+/g, ' ').trim();
   assert.equal(await figures('EUR'), 'Today -€20.00 0 orders, 1 refund This month €166.50 7 orders, 1 refund');
   assert.equal(await figures('GBP'), 'Today £0.00 0 orders This month £9.00 1 order');
   await page.locator('.notice', { hasText: 'executor is down' }).getByRole('link').click();
@@ -92,10 +120,13 @@ test('the time slider shows the cluster at a past time', async (t) => {
 
 test('the book editor changes price and stock, excludes a book from suggestions and takes it off sale', async (t) => {
   const page = await signIn(t);
-  await page.evaluate(() => fetch('/admin/v1/catalogue/import?recount=true', {
-    method: 'POST', headers: { 'Content-Type': 'text/csv', 'Bookstore-Console': '1' },
-    body: 'id,title,price,currency,stock\none-of-a-kind,Quagga Husbandry,9,EUR,3\n',
-  }));
+  await page.evaluate(() =>
+    fetch('/admin/v1/catalogue/import?recount=true', {
+      method: 'POST',
+      headers: { 'Content-Type': 'text/csv', 'Bookstore-Console': '1' },
+      body: 'id,title,price,currency,stock\none-of-a-kind,Quagga Husbandry,9,EUR,3\n',
+    }),
+  );
   await page.getByRole('link', { name: 'Catalogue' }).click();
   await page.getByLabel('Find a book').fill('quagga');
   await page.keyboard.press('Enter');
@@ -123,16 +154,32 @@ test('the book editor changes price and stock, excludes a book from suggestions 
 // ISO 4217 gives HUF two decimals, while Chromium's Intl defaults to none.
 test('a price in HUF is the same in the shop and in the console', async (t) => {
   const page = await signIn(t);
-  const admin = (method, path, body) => page.evaluate(([url, request]) => fetch(url, request).then(({ ok }) => ok),
-    [`/admin/v1/${path}`, { method, body, headers: { ...body && { 'Content-Type': 'text/csv' }, 'Bookstore-Console': '1' } }]);
-  assert.ok(await admin('POST', 'catalogue/import?recount=true', 'id,title,price,currency,stock\npriced-in-huf,Mangalica Husbandry,4990,HUF,3\n'));
+  const admin = (method, path, body) =>
+    page.evaluate(
+      ([url, request]) => fetch(url, request).then(({ ok }) => ok),
+      [
+        `/admin/v1/${path}`,
+        { method, body, headers: { ...(body && { 'Content-Type': 'text/csv' }), 'Bookstore-Console': '1' } },
+      ],
+    );
+  assert.ok(
+    await admin(
+      'POST',
+      'catalogue/import?recount=true',
+      'id,title,price,currency,stock\npriced-in-huf,Mangalica Husbandry,4990,HUF,3\n',
+    ),
+  );
   try {
     const shop = await visit(t, '/books/priced-in-huf');
     assert.match(await shop.locator('.price').textContent(), /^HUF\s4,990\.00$/);
     await shop.getByRole('button', { name: 'Add to cart' }).click();
     await shop.getByRole('link', { name: 'Go to the cart' }).click();
     await shop.getByRole('link', { name: 'Check out' }).click();
-    await shop.locator('.totals').getByText(/^HUF\s4,990\.00$/).first().waitFor();
+    await shop
+      .locator('.totals')
+      .getByText(/^HUF\s4,990\.00$/)
+      .first()
+      .waitFor();
 
     await page.getByRole('link', { name: 'Catalogue' }).click();
     await page.getByLabel('Find a book').fill('mangalica');
@@ -141,7 +188,10 @@ test('a price in HUF is the same in the shop and in the console', async (t) => {
     assert.equal(await page.getByLabel('Price in HUF').inputValue(), '4990.00');
     await page.getByLabel('Price in HUF').fill('5490.50');
     await page.getByRole('button', { name: 'Save' }).click();
-    await page.getByRole('status').getByText(/HUF\s5,490\.50,/).waitFor();
+    await page
+      .getByRole('status')
+      .getByText(/HUF\s5,490\.50,/)
+      .waitFor();
   } finally {
     await admin('DELETE', 'books/priced-in-huf');
   }
@@ -150,8 +200,15 @@ test('a price in HUF is the same in the shop and in the console', async (t) => {
 test('an order action shows its effects first and its outcome afterwards', async (t) => {
   const sent = [];
   const onAction = (order, request) => {
-    sent.push([request.url().split('/').at(-1), request.headers()['bookstore-console'], request.headers()['if-match'], request.postDataJSON()]);
-    return order === STUCK ? { json: { ...order, status: 'failed', version: 4 } } : { status: 412, json: { title: 'The order has changed since it was read' } };
+    sent.push([
+      request.url().split('/').at(-1),
+      request.headers()['bookstore-console'],
+      request.headers()['if-match'],
+      request.postDataJSON(),
+    ]);
+    return order === STUCK
+      ? { json: { ...order, status: 'failed', version: 4 } }
+      : { status: 412, json: { title: 'The order has changed since it was read' } };
   };
   const page = await visitMocked(t, '/console/orders', 'healthy', { onAction });
   const stuck = page.locator('.case', { hasText: 'The provider declined the capture' });
@@ -172,8 +229,14 @@ test('an order action shows its effects first and its outcome afterwards', async
 });
 
 test('an order that awaits its payment can be aborted', async (t) => {
-  const page = await visitMocked(t, '/console', 'healthy', { onAction: (order) => ({ json: { ...order, status: 'rejected' } }) });
-  await page.route(`**/admin/v1/orders/${STUCK.id}`, (route) => route.fulfill({ json: { ...STUCK, status: 'awaiting_payment', operator: { ...STUCK.operator, actions: ['abort'] } } }));
+  const page = await visitMocked(t, '/console', 'healthy', {
+    onAction: (order) => ({ json: { ...order, status: 'rejected' } }),
+  });
+  await page.route(`**/admin/v1/orders/${STUCK.id}`, (route) =>
+    route.fulfill({
+      json: { ...STUCK, status: 'awaiting_payment', operator: { ...STUCK.operator, actions: ['abort'] } },
+    }),
+  );
   await page.goto(`/console/orders/${STUCK.id}`);
   await page.getByLabel('Reason (recorded)').fill('customer request');
   assert.deepEqual(await page.locator('.decision button').allInnerTexts(), ['Abort the order']);
@@ -183,7 +246,10 @@ test('an order that awaits its payment can be aborted', async (t) => {
 
 test('a reviewer sees the contributions of the rules and the model, and can decline as fraud', async (t) => {
   const sent = [];
-  const onAction = (order, request) => { sent.push(request.postDataJSON()); return { json: { ...order, status: 'rejected', warning: 'Record the label later.' } }; };
+  const onAction = (order, request) => {
+    sent.push(request.postDataJSON());
+    return { json: { ...order, status: 'rejected', warning: 'Record the label later.' } };
+  };
   const page = await visitMocked(t, '/console/orders', 'healthy', { onAction });
   const review = page.locator('.case', { hasText: 'fraud score 0.62' });
   await review.locator('summary').press('Enter');
@@ -200,7 +266,9 @@ test('a reviewer sees the contributions of the rules and the model, and can decl
 
 test('the order page shows the stored reasons while fraud detection is unavailable', async (t) => {
   const page = await visitMocked(t, '/console');
-  await page.route(`**/${REVIEW.id}/fraud`, (route) => route.fulfill({ status: 503, json: { title: 'Fraud detection is unavailable' } }));
+  await page.route(`**/${REVIEW.id}/fraud`, (route) =>
+    route.fulfill({ status: 503, json: { title: 'Fraud detection is unavailable' } }),
+  );
   await page.goto(`/console/orders/${REVIEW.id}`);
   await page.getByText('cannot be loaded: Fraud detection is unavailable').waitFor();
   await page.getByText('Reasons: card country differs from the address; high amount.').waitFor();
@@ -208,12 +276,18 @@ test('the order page shows the stored reasons while fraud detection is unavailab
 
 test('the fraud page shows why a promotion is refused and returns to the rules', async (t) => {
   const page = await visitMocked(t, '/console/fraud');
-  await page.route('**/fraud/models/model-2/promote', (route) => route.fulfill({ status: 409, json: { detail: 'It has not beaten model-1.' } }));
+  await page.route('**/fraud/models/model-2/promote', (route) =>
+    route.fulfill({ status: 409, json: { detail: 'It has not beaten model-1.' } }),
+  );
   await page.route('**/fraud/models/demote', (route) => route.fulfill({ json: { previous_version: 'model-1' } }));
   await page.getByRole('button', { name: 'Promote model-2' }).click();
   await page.getByRole('button', { name: 'Use the model' }).click();
   await page.getByText('Failed: It has not beaten model-1.').waitFor();
-  assert.equal(await page.getByRole('button', { name: 'Promote model-0' }).count(), 0, 'an invalid model cannot be promoted');
+  assert.equal(
+    await page.getByRole('button', { name: 'Promote model-0' }).count(),
+    0,
+    'an invalid model cannot be promoted',
+  );
   await page.getByRole('button', { name: 'Return to the rules' }).click();
   await page.getByRole('button', { name: 'Use the rules' }).click();
   await page.getByText('The rules score orders again.').waitFor();
@@ -249,8 +323,14 @@ test('a selected event shows its service’s log and its counterpart in the prev
 for (const hosts of [10, 16]) {
   test(`a timeline with ${hosts} hosts does not widen the page`, async (t) => {
     const page = await visitMocked(t, '/console');
-    const events = Array.from({ length: hosts }, (_, n) => ({ host: `host-${n}`, event: 'received', clock: { [`host-${n}`]: 1 } }));
-    await page.route('**/timeline', (route) => route.fulfill({ json: { order_id: TIMELINE_ID, checked_attempt: 2, cleaned_up: true, missing: [], events } }));
+    const events = Array.from({ length: hosts }, (_, n) => ({
+      host: `host-${n}`,
+      event: 'received',
+      clock: { [`host-${n}`]: 1 },
+    }));
+    await page.route('**/timeline', (route) =>
+      route.fulfill({ json: { order_id: TIMELINE_ID, checked_attempt: 2, cleaned_up: true, missing: [], events } }),
+    );
     await page.goto(`/console/orders/${TIMELINE_ID}`);
     await page.getByRole('listbox', { name: 'Events of attempt 2' }).waitFor();
     await checkLayout(page, `timeline-${hosts}`);
@@ -262,7 +342,9 @@ for (const hosts of [10, 16]) {
 test('an open breaker shows its cause, duration and impact', async (t) => {
   const page = await visitMocked(t, '/console/breakers');
   const payment = page.getByRole('listitem').filter({ hasText: 'payment open, blocking calls' });
-  await payment.getByText(/^for 9\d s: 14 of 20 calls failed, 3 took over a second. 512 calls rejected. Next probe in 4.2 s.$/).waitFor();
+  await payment
+    .getByText(/^for 9\d s: 14 of 20 calls failed, 3 took over a second. 512 calls rejected. Next probe in 4.2 s.$/)
+    .waitFor();
   await payment.getByText('Impact: new orders are rejected, not charged.').waitFor();
   const fraud = page.getByRole('listitem').filter({ hasText: 'fraud-1 open, blocking calls' });
   await fraud.getByText('Impact: calls go to another instance.').waitFor();
@@ -273,13 +355,19 @@ test('an open breaker shows its cause, duration and impact', async (t) => {
 test('an operator can force a breaker open', async (t) => {
   const page = await visitMocked(t, '/console/breakers');
   const requests = [];
-  await page.route('**/admin/v1/breakers/*/*/*', (route) => { requests.push([route.request().url(), route.request().postDataJSON()]); return route.fulfill({ json: {} }); });
+  await page.route('**/admin/v1/breakers/*/*/*', (route) => {
+    requests.push([route.request().url(), route.request().postDataJSON()]);
+    return route.fulfill({ json: {} });
+  });
   const fraud = page.getByRole('listitem').filter({ hasText: 'fraud-2 closed, passing calls' });
   await fraud.getByText('Override for all instances of fraud').click();
   await fraud.getByLabel('Reason (logged)').fill('new rules');
   await fraud.getByRole('button', { name: 'Force open' }).click();
   await fraud.getByText('Done.').waitFor();
-  assert.deepEqual(requests.map(([url, body]) => [new URL(url).pathname, body]), [['/admin/v1/breakers/fraud/checkout/forced_open', { reason: 'new rules' }]]);
+  assert.deepEqual(
+    requests.map(([url, body]) => [new URL(url).pathname, body]),
+    [['/admin/v1/breakers/fraud/checkout/forced_open', { reason: 'new rules' }]],
+  );
 });
 
 test('order search reports no match and opens a single match', async (t) => {
@@ -294,15 +382,28 @@ test('order search reports no match and opens a single match', async (t) => {
 
 test('order search continues in older orders and keeps the focus on the results', async (t) => {
   const page = await visitMocked(t, '/console/orders');
-  const older = { id: 'ord_1', status: 'completed', total: { minor: 999, currency: 'EUR' }, customer_name: 'Ada Lind', created_at: '2026-01-02T03:04:05Z' };
-  await page.route('**/admin/v1/orders?*q=lind*', (route) => route.fulfill({
-    json: route.request().url().endsWith('&cursor=ord_2') ? { items: [older], next_cursor: null } : { items: [], next_cursor: 'ord_2' },
-  }));
+  const older = {
+    id: 'ord_1',
+    status: 'completed',
+    total: { minor: 999, currency: 'EUR' },
+    customer_name: 'Ada Lind',
+    created_at: '2026-01-02T03:04:05Z',
+  };
+  await page.route('**/admin/v1/orders?*q=lind*', (route) =>
+    route.fulfill({
+      json: route.request().url().endsWith('&cursor=ord_2')
+        ? { items: [older], next_cursor: null }
+        : { items: [], next_cursor: 'ord_2' },
+    }),
+  );
   await page.getByLabel('Find an order').fill('lind');
   await page.getByRole('button', { name: 'Find' }).click();
   await page.getByText('No recent order matches “lind”.').waitFor();
   await page.getByRole('button', { name: 'Search older orders' }).press('Enter');
-  await page.locator('[role=status]:focus').getByRole('link', { name: /Ada Lind/ }).waitFor();
+  await page
+    .locator('[role=status]:focus')
+    .getByRole('link', { name: /Ada Lind/ })
+    .waitFor();
 });
 
 test('the cluster page lists the leader changes of the last hour', async (t) => {
@@ -317,8 +418,14 @@ test('with fault injection disabled, the page offers no faults and explains how 
   assert.equal(await page.getByRole('link', { name: 'Faults' }).count(), 0);
 });
 
-const NEW_ID = `test-${Date.now()}`;  // An id that no catalogue contains.
-const CSV_FILE = { name: 'spring.csv', mimeType: 'text/csv', buffer: Buffer.from(`id,title,authors,language,price,currency,stock\n${NEW_ID},Notes,Ada Lovelace,en,12.90,EUR,3\nwrong,No Price,Nobody,en,much,EUR,1\n`) };
+const NEW_ID = `test-${Date.now()}`; // An id that no catalogue contains.
+const CSV_FILE = {
+  name: 'spring.csv',
+  mimeType: 'text/csv',
+  buffer: Buffer.from(
+    `id,title,authors,language,price,currency,stock\n${NEW_ID},Notes,Ada Lovelace,en,12.90,EUR,3\nwrong,No Price,Nobody,en,much,EUR,1\n`,
+  ),
+};
 
 // The dry run uses the real server. The import is mocked, so that the catalogue stays unchanged.
 test('a CSV file is validated line by line and imported after confirmation', async (t) => {
@@ -329,11 +436,28 @@ test('a CSV file is validated line by line and imported after confirmation', asy
   await choose.setInputFiles({ ...CSV_FILE, name: 'books.xlsx', buffer: Buffer.from('PK\x03\x04 no text at all') });
   await page.getByText(/^books.xlsx: .*ZIP archive/).waitFor();
   await choose.setInputFiles(CSV_FILE);
-  await page.getByRole('heading', { name: 'spring.csv: 1 line of 2 failed validation. Nothing has changed yet.' }).waitFor();
-  await page.getByRole('region', { name: 'Errors' }).getByRole('row', { name: /^3 .*price/ }).waitFor();
+  await page
+    .getByRole('heading', { name: 'spring.csv: 1 line of 2 failed validation. Nothing has changed yet.' })
+    .waitFor();
+  await page
+    .getByRole('region', { name: 'Errors' })
+    .getByRole('row', { name: /^3 .*price/ })
+    .waitFor();
   assert.equal(await page.evaluate((id) => fetch(`/v1/books/${id}`).then(({ status }) => status), NEW_ID), 404);
 
-  const done = { dry_run: false, inserted: 1, changed: 0, unchanged: 0, refused: 1, recounted: 0, problems: [], changes: [], recounts: [], ignored_columns: [], warning: '' };
+  const done = {
+    dry_run: false,
+    inserted: 1,
+    changed: 0,
+    unchanged: 0,
+    refused: 1,
+    recounted: 0,
+    problems: [],
+    changes: [],
+    recounts: [],
+    ignored_columns: [],
+    warning: '',
+  };
   await page.route('**/catalogue/import?dry_run=false*', (route) => route.fulfill({ json: done }));
   await page.getByRole('button', { name: 'Import 1 line, skip 1' }).click();
   await page.getByText('Imported: 1 new, 0 changed, 0 recounted.').waitFor();
@@ -362,10 +486,17 @@ for (const colorScheme of ['light', 'dark']) {
       await page.locator(selector).first().waitFor();
       for (const width of [320, 768, 1920]) {
         await page.setViewportSize({ width, height: 900 });
-        const overflow = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-        if (PICTURES) await page.screenshot({ path: `${PICTURES}/console-${name.replace(/\W+/g, '-')}-${colorScheme}-${width}.png`, fullPage: true });
+        const overflow = await page.evaluate(
+          () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
+        );
+        if (PICTURES)
+          await page.screenshot({
+            path: `${PICTURES}/console-${name.replace(/\W+/g, '-')}-${colorScheme}-${width}.png`,
+            fullPage: true,
+          });
         assert.equal(overflow, 0, `${overflow} px of overflow at ${width} px`);
-        if (width === (colorScheme === 'light' ? 1920 : 320)) assert.deepEqual(await accessible(page), [], `at ${width} px`);
+        if (width === (colorScheme === 'light' ? 1920 : 320))
+          assert.deepEqual(await accessible(page), [], `at ${width} px`);
       }
     });
   }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { faultState, signIn } from './operator.js';
 
-const TIMEOUT_MS = 40_000;  // A fault lasts 20 seconds.
+const TIMEOUT_MS = 40_000; // A fault lasts 20 seconds.
 
 async function openFaultsPage(t) {
   const page = await signIn(t);
@@ -30,7 +30,9 @@ test('no order is lost when the leader is killed and payment is frozen under loa
 
   const leader = await page.locator('.row.lead b').first().textContent();
   await page.getByRole('button', { name: `Kill ${leader}`, exact: true }).click();
-  await waitUntil(page, 'the killed leader restarts', ({ processes }) => processes.some(({ name, exits, running }) => name === leader && exits > 0 && running));
+  await waitUntil(page, 'the killed leader restarts', ({ processes }) =>
+    processes.some(({ name, exits, running }) => name === leader && exits > 0 && running),
+  );
   const before = (await faultState(page)).orders.accepted;
   await waitUntil(page, 'orders resume', ({ orders }) => orders.accepted > before + 5);
 
@@ -41,9 +43,17 @@ test('no order is lost when the leader is killed and payment is frozen under loa
   await page.getByRole('button', { name: 'Freeze payment' }).waitFor();
 
   await page.getByText('Off', { exact: true }).click();
-  const { orders, audit } = await waitUntil(page, 'all accepted orders complete', (now) => now.orders.waiting === 0 && now.audit.in_flight === 0 && now.audit.completed >= now.orders.accepted);
+  const { orders, audit } = await waitUntil(
+    page,
+    'all accepted orders complete',
+    (now) => now.orders.waiting === 0 && now.audit.in_flight === 0 && now.audit.completed >= now.orders.accepted,
+  );
   assert.equal(orders.rejected, 0);
-  assert.deepEqual([audit.lost, audit.charged_wrongly, audit.oversold, audit.other], [0, 0, 0, 0], audit.findings.join('\n'));
+  assert.deepEqual(
+    [audit.lost, audit.charged_wrongly, audit.oversold, audit.other],
+    [0, 0, 0, 0],
+    audit.findings.join('\n'),
+  );
 });
 
 test('a partitioned leader loses leadership and rejoins automatically', async (t) => {
@@ -51,7 +61,10 @@ test('a partitioned leader loses leadership and rejoins automatically', async (t
   const leader = await page.locator('.row.lead b').first().textContent();
   await page.getByText('Cut off', { exact: true }).click();
   await page.getByRole('button', { name: `Cut off ${leader}`, exact: true }).click();
-  await page.locator('.row.lead b').filter({ hasNotText: new RegExp(`^${leader}$`) }).waitFor();
+  await page
+    .locator('.row.lead b')
+    .filter({ hasNotText: new RegExp(`^${leader}$`) })
+    .waitFor();
   await waitUntil(page, 'the partition heals', ({ processes }) => processes.every(({ fault }) => fault === null));
   await page.locator('.row.down').waitFor({ state: 'detached' });
 });

@@ -7,12 +7,18 @@ import { accessible, newCard } from './shopper.js';
 // Places an order of a new shopper and returns its id once its assessment is stored.
 async function placeOrder(page) {
   const unique = crypto.randomUUID();
-  const { items: [book] } = await (await page.request.get('/v1/books?q=Dune')).json();
-  const response = await page.request.post('/v1/checkout', { headers: { 'Idempotency-Key': unique }, data: {
-    items: [{ book_id: book.id, quantity: 1 }], customer: { name: 'Ada Reader', email: `${unique}@example.org` },
-    billing_address: { line1: `${unique.slice(0, 8)} Street`, city: 'Tartu', postal_code: '50090', country: 'EE' },
-    card: { number: newCard(), expiry_month: 12, expiry_year: 2040, cvc: '123' },
-  } });
+  const {
+    items: [book],
+  } = await (await page.request.get('/v1/books?q=Dune')).json();
+  const response = await page.request.post('/v1/checkout', {
+    headers: { 'Idempotency-Key': unique },
+    data: {
+      items: [{ book_id: book.id, quantity: 1 }],
+      customer: { name: 'Ada Reader', email: `${unique}@example.org` },
+      billing_address: { line1: `${unique.slice(0, 8)} Street`, city: 'Tartu', postal_code: '50090', country: 'EE' },
+      card: { number: newCard(), expiry_month: 12, expiry_year: 2040, cvc: '123' },
+    },
+  });
   assert.equal(response.status(), 202);
   const { id } = await response.json();
   const deadline = Date.now() + 60_000;
@@ -49,7 +55,12 @@ test('a label file with an error names the line, and a valid one is imported aft
   const page = await signIn(t);
   const id = await placeOrder(page);
   await page.getByRole('link', { name: 'Fraud' }).click();
-  const choose = (lines) => page.getByLabel('Choose a CSV file').setInputFiles({ name: 'march.csv', mimeType: 'text/csv', buffer: Buffer.from(`order_id,label,source\n${id},genuine,refund\n${lines}`) });
+  const choose = (lines) =>
+    page.getByLabel('Choose a CSV file').setInputFiles({
+      name: 'march.csv',
+      mimeType: 'text/csv',
+      buffer: Buffer.from(`order_id,label,source\n${id},genuine,refund\n${lines}`),
+    });
   await choose('ord_01J0000000000000000000000A,fraud,chargeback\n');
   await page.getByText(/^Failed: .*line 3, column order_id/).waitFor();
   await choose('');
@@ -62,7 +73,10 @@ test('a label file with an error names the line, and a valid one is imported aft
 
 test('the scorer changes only after confirmation', async (t) => {
   const page = await signIn(t);
-  const items = [['m1', 'active'], ['m2', 'shadow']].map(([version, state]) => ({ version, state, created_by: 'ada', created_at: '2026-03-14T00:00:00Z', error: null }));
+  const items = [
+    ['m1', 'active'],
+    ['m2', 'shadow'],
+  ].map(([version, state]) => ({ version, state, created_by: 'ada', created_at: '2026-03-14T00:00:00Z', error: null }));
   const posted = [];
   await page.route('**/admin/v1/fraud/models', (route) => route.fulfill({ json: { rules_version: 'r1', items } }));
   await page.route('**/admin/v1/fraud/models/**', (route) => {

@@ -20,8 +20,11 @@ let booksAdded;
 
 async function signInWithBooks(t) {
   const page = await signIn(t);
-  const add = (id, title, minor, more) => adminApi(page, 'POST', 'books', { id, title, price: { currency: 'EUR', minor }, stock: 100, ...more });
-  await (booksAdded ??= add(ATLAS, 'Okapi Atlas', 1000, { isbn13: ISBN, condition: 'good' }).then(() => add(HERBAL, 'Okapi Herbal', 750)));
+  const add = (id, title, minor, more) =>
+    adminApi(page, 'POST', 'books', { id, title, price: { currency: 'EUR', minor }, stock: 100, ...more });
+  await (booksAdded ??= add(ATLAS, 'Okapi Atlas', 1000, { isbn13: ISBN, condition: 'good' }).then(() =>
+    add(HERBAL, 'Okapi Herbal', 750),
+  ));
   return page;
 }
 
@@ -42,7 +45,9 @@ async function reviewAmount(page, amount) {
 
 // Follows the order's entry in the to-do list, once the server lists it.
 async function openTask(page, { id }, task, text) {
-  await eventually(page, async () => (await adminApi(page, 'GET', 'tasks')).items.some((order) => order.id === id && order.task === task));
+  await eventually(page, async () =>
+    (await adminApi(page, 'GET', 'tasks')).items.some((order) => order.id === id && order.task === task),
+  );
   await page.goto('/console');
   await page.getByRole('link', { name: `${text}: order ${id.slice(-8)}` }).click();
 }
@@ -50,7 +55,9 @@ async function openTask(page, { id }, task, text) {
 test('a trial order of a live shop is not shown as one to pack', async (t) => {
   const { page, order } = await openNewOrder(t);
   const fulfilment = await fulfilmentOf(page, order);
-  await page.route(`**/orders/${order.id}/fulfilment`, (route) => route.fulfill({ json: { ...fulfilment, trial: true } }));
+  await page.route(`**/orders/${order.id}/fulfilment`, (route) =>
+    route.fulfill({ json: { ...fulfilment, trial: true } }),
+  );
   await page.reload();
   await page.getByRole('region', { name: 'Order summary' }).getByText('Trial order').waitFor();
 });
@@ -63,7 +70,13 @@ test('paid orders are listed express first, printed, and shipped in full or in p
   await page.reload();
   await page.getByRole('link', { name: /orders to pack/ }).click();
   const [first, second] = [earlier, later].map(({ id }) => page.locator('.parcel', { hasText: id.slice(-8) }));
-  assert.match(await second.innerText(), new RegExp(`Express.*2 ×\\s+Okapi Atlas \\(used, good\\)\\s+ISBN ${ISBN}.*Ada Reader.*10117 Berlin\\s+Germany`, 's'));
+  assert.match(
+    await second.innerText(),
+    new RegExp(
+      `Express.*2 ×\\s+Okapi Atlas \\(used, good\\)\\s+ISBN ${ISBN}.*Ada Reader.*10117 Berlin\\s+Germany`,
+      's',
+    ),
+  );
   const isExpress = (await page.locator('.parcel .heading').allInnerTexts()).map((text) => text.includes('Express'));
   assert.equal(isExpress.lastIndexOf(true) + 1, isExpress.indexOf(false));
 
@@ -97,8 +110,14 @@ test('paid orders are listed express first, printed, and shipped in full or in p
   await field(second, 'Okapi Atlas').fill('1');
   await page.keyboard.press('Enter');
   await second.getByText('partly shipped').waitFor();
-  const { shipments: [{ carrier, tracking_url }], lines } = await fulfilmentOf(page, later);
-  assert.deepEqual([carrier, tracking_url, lines.map(({ to_ship }) => to_ship)], ['DHL', 'https://carrier.example/track?id=JJD000002', [1, 0]]);
+  const {
+    shipments: [{ carrier, tracking_url }],
+    lines,
+  } = await fulfilmentOf(page, later);
+  assert.deepEqual(
+    [carrier, tracking_url, lines.map(({ to_ship }) => to_ship)],
+    ['DHL', 'https://carrier.example/track?id=JJD000002', [1, 0]],
+  );
 });
 
 test('a withdrawal is refunded by line with the previewed amount, and the rest in full', async (t) => {
@@ -108,7 +127,10 @@ test('a withdrawal is refunded by line with the previewed amount, and the rest i
   await field(page, 'Carrier').fill('DHL');
   await button(page, 'Mark as shipped').click();
   await outcome(page, '3 copies shipped');
-  await page.request.post(`/v1/orders/${order.id}/withdrawal`, { data: { note: '<b>Wrong edition</b>' }, headers: { Authorization: `Bearer ${order.customer_token}` } });
+  await page.request.post(`/v1/orders/${order.id}/withdrawal`, {
+    data: { note: '<b>Wrong edition</b>' },
+    headers: { Authorization: `Bearer ${order.customer_token}` },
+  });
   await openTask(page, order, 'withdrawal', 'Refund a withdrawal');
   await page.getByText('<b>Wrong edition</b>').waitFor();
   const stockBefore = await stock();
@@ -162,14 +184,19 @@ test('a refund whose response is lost is recorded once, also if it is edited and
   await button(page, 'Review refund').click();
   await outcome(page, 'the order has changed');
   await refunds(page).getByText('€2.00').waitFor();
-  assert.deepEqual((await fulfilmentOf(page, order)).refunds.map(({ amount }) => amount.minor), [435, 200]);
+  assert.deepEqual(
+    (await fulfilmentOf(page, order)).refunds.map(({ amount }) => amount.minor),
+    [435, 200],
+  );
 });
 
 test('a shipment of an order that was canceled meanwhile is rejected with an explanation', async (t) => {
   const { page, order } = await openNewOrder(t);
   await button(page, 'Record shipment').click();
   await field(page, 'Carrier').fill('DHL');
-  await page.request.post(`/v1/orders/${order.id}/cancel`, { headers: { Authorization: `Bearer ${order.customer_token}` } });
+  await page.request.post(`/v1/orders/${order.id}/cancel`, {
+    headers: { Authorization: `Bearer ${order.customer_token}` },
+  });
   await button(page, 'Mark as shipped').click();
   await outcome(page, 'the order has changed');
   await refunds(page).getByText('Canceled by the customer').waitFor();
@@ -218,7 +245,10 @@ test('a refund made at the provider is booked, and a dispute blocks shipping', a
   await page.getByText('Shipments and refunds are blocked').waitFor();
   assert.deepEqual(await page.locator('.fulfilment').getByRole('button').allInnerTexts(), ['Change e-mail address']);
   await page.getByRole('link', { name: 'Packing', exact: true }).click();
-  await page.locator('.parcel', { hasText: order.id.slice(-8) }).getByText('Do not ship').waitFor();
+  await page
+    .locator('.parcel', { hasText: order.id.slice(-8) })
+    .getByText('Do not ship')
+    .waitFor();
   await page.getByRole('link', { name: 'Overview' }).click();
   await page.getByRole('link', { name: 'Respond to a dispute' }).first().waitFor();
   await checkLayout(page, 'tasks');
@@ -276,7 +306,10 @@ test('after a partial dispute, the owner states what it was about and can ship t
   await field(page, 'Reason').fill('Missing');
   await button(page, 'Review refund').click();
   await page.getByText('Choose whether the dispute was about').waitFor();
-  for (const [choice, amount] of [['No, about something else', '€7.50'], ['Yes, deduct it', '€0.00']]) {
+  for (const [choice, amount] of [
+    ['No, about something else', '€7.50'],
+    ['Yes, deduct it', '€0.00'],
+  ]) {
     await page.getByText(choice).click();
     await button(page, 'Review refund').click();
     await button(page, `Refund ${amount}`).waitFor();
@@ -308,7 +341,10 @@ test('a lost parcel is voided, its recipient is corrected, and the missing copy 
   await adminApi(page, 'POST', 'books', book);
   const order = await placeOrder(page, { [book.id]: 1 });
   await page.goto(`/console/orders/${order.id}`);
-  const enter = async (label, text) => { await field(page, label).fill(text); await page.keyboard.press('Enter'); };
+  const enter = async (label, text) => {
+    await field(page, label).fill(text);
+    await page.keyboard.press('Enter');
+  };
   await button(page, 'Record shipment').click();
   await enter('Carrier', 'DHL');
   await button(page, 'Edit tracking').click();
@@ -324,7 +360,10 @@ test('a lost parcel is voided, its recipient is corrected, and the missing copy 
   await page.getByText(/Ships to .*10999/).waitFor();
   await button(page, 'Change e-mail address').click();
   await enter('E-mail address', 'ada?bcc=eve@example.org');
-  assert.equal(await page.getByRole('link', { name: 'ada?bcc' }).getAttribute('href'), 'mailto:ada%3Fbcc%3Deve@example.org');
+  assert.equal(
+    await page.getByRole('link', { name: 'ada?bcc' }).getAttribute('href'),
+    'mailto:ada%3Fbcc%3Deve@example.org',
+  );
   await page.goto('/console');
   await page.getByRole('link', { name: 'Obtain or refund 1 missing copy: Last Okapi' }).first().waitFor();
   await checkLayout(page, 'shortfall');
@@ -372,13 +411,19 @@ test('the order list keeps its filters in the URL, and the export has presets fo
   await page.getByText('This month').click();
   await page.clock.setFixedTime('2028-04-01T02:00:00Z');
   await page.getByText('Last month').click();
-  assert.deepEqual([await page.getByLabel('First day').inputValue(), await page.getByLabel('Last day').inputValue()], ['2028-02-01', '2028-02-29']);
+  assert.deepEqual(
+    [await page.getByLabel('First day').inputValue(), await page.getByLabel('Last day').inputValue()],
+    ['2028-02-01', '2028-02-29'],
+  );
 });
 
 test('a read-only token sees orders but no actions', async (t) => {
   const { page } = await openNewOrder(t);
   await page.route('**/admin/v1/session', (route) => route.fulfill({ json: { name: 'ada', scopes: ['read'] } }));
-  for (const [path, text] of [[page.url(), 'Packing slip'], ['/console/packing', 'Print pick list']]) {
+  for (const [path, text] of [
+    [page.url(), 'Packing slip'],
+    ['/console/packing', 'Print pick list'],
+  ]) {
     await page.goto(path);
     await page.getByText(text).waitFor();
     await page.getByText('needs the scope orders').first().waitFor();

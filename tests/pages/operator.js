@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { accessible, newCard, visit } from './shopper.js';
 
-export const TOKEN = () => readFileSync(process.env.BOOKSTORE_TOKEN_FILE ?? new URL('../../var/admin.token', import.meta.url), 'utf8').trim();
+export const TOKEN = () =>
+  readFileSync(process.env.BOOKSTORE_TOKEN_FILE ?? new URL('../../var/admin.token', import.meta.url), 'utf8').trim();
 
 export async function signIn(test, options) {
   const page = await visit(test, '/console', options);
@@ -15,7 +16,11 @@ export async function signIn(test, options) {
 
 // Calls the admin API and returns the response's body, if it has one.
 export async function adminApi(page, method, path, data) {
-  const response = await page.request.fetch(`/admin/v1/${path}`, { method, data, headers: { Authorization: `Bearer ${TOKEN()}`, 'Idempotency-Key': crypto.randomUUID() } });
+  const response = await page.request.fetch(`/admin/v1/${path}`, {
+    method,
+    data,
+    headers: { Authorization: `Bearer ${TOKEN()}`, 'Idempotency-Key': crypto.randomUUID() },
+  });
   assert.ok(response.ok(), `${method} ${path}: ${await response.text()}`);
   return response.status() === 204 ? undefined : response.json();
 }
@@ -34,11 +39,21 @@ export async function eventually(page, read) {
 export async function placeOrder(page, quantities, { status = 'completed', scenario, ...fields } = {}) {
   const unique = crypto.randomUUID();
   const clientAddress = `10.${crypto.getRandomValues(new Uint8Array(3)).join('.')}`;
-  const response = await page.request.post('/v1/checkout', { headers: { 'Idempotency-Key': unique, 'X-Forwarded-For': clientAddress }, data: {
-    items: Object.entries(quantities).map(([book_id, quantity]) => ({ book_id, quantity })), customer: { name: 'Ada Reader', email: `${unique}@example.org` },
-    billing_address: { line1: `Lindenstraße ${unique.slice(0, 6)}`, city: 'Berlin', postal_code: '10117', country: 'DE' },
-    card: { number: newCard(scenario), expiry_month: 12, expiry_year: 2040, cvc: '123' }, ...fields,
-  } });
+  const response = await page.request.post('/v1/checkout', {
+    headers: { 'Idempotency-Key': unique, 'X-Forwarded-For': clientAddress },
+    data: {
+      items: Object.entries(quantities).map(([book_id, quantity]) => ({ book_id, quantity })),
+      customer: { name: 'Ada Reader', email: `${unique}@example.org` },
+      billing_address: {
+        line1: `Lindenstraße ${unique.slice(0, 6)}`,
+        city: 'Berlin',
+        postal_code: '10117',
+        country: 'DE',
+      },
+      card: { number: newCard(scenario), expiry_month: 12, expiry_year: 2040, cvc: '123' },
+      ...fields,
+    },
+  });
   assert.equal(response.status(), 202, await response.text());
   const order = await response.json();
   await eventually(page, async () => (await adminApi(page, 'GET', `orders/${order.id}`)).status === status);
@@ -50,14 +65,26 @@ export async function placeOrder(page, quantities, { status = 'completed', scena
 export async function checkLayout(page, name) {
   for (const width of [320, 768, 1280]) {
     await page.setViewportSize({ width, height: 900 });
-    if (process.env.PICTURES) await page.screenshot({ path: `${process.env.PICTURES}/console-${name}-${width}.png`, fullPage: true });
-    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth), 0, `overflow at ${width} px`);
+    if (process.env.PICTURES)
+      await page.screenshot({ path: `${process.env.PICTURES}/console-${name}-${width}.png`, fullPage: true });
+    assert.equal(
+      await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth),
+      0,
+      `overflow at ${width} px`,
+    );
   }
   assert.deepEqual(await accessible(page), []);
 }
 
 // Read the fault injection state and post an action. The platform must run with `up --fault-injection`.
 export const faultState = (page) => page.evaluate(() => fetch('/admin/v1/faults').then((response) => response.json()));
-export const postFaultAction = (page, action) => page.evaluate((body) => fetch('/admin/v1/faults', {
-  method: 'POST', headers: { 'Content-Type': 'application/json', 'Bookstore-Console': '1' }, body: JSON.stringify(body),
-}).then((response) => response.status), action);
+export const postFaultAction = (page, action) =>
+  page.evaluate(
+    (body) =>
+      fetch('/admin/v1/faults', {
+        method: 'POST',
+        headers: { 'Content-Type': 'application/json', 'Bookstore-Console': '1' },
+        body: JSON.stringify(body),
+      }).then((response) => response.status),
+    action,
+  );

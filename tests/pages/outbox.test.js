@@ -11,7 +11,9 @@ const orderOneBook = (page, fields) => placeOrder(page, { bk_0267: 1 }, fields);
 
 test('a kept e-mail is shown as text, and its link opens the shop in another tab', async (t) => {
   const page = await signIn(t);
-  const { id } = await orderOneBook(page, { customer: { name: 'Ada <i>Reader</i>', email: `${crypto.randomUUID()}@example.org` } });
+  const { id } = await orderOneBook(page, {
+    customer: { name: 'Ada <i>Reader</i>', email: `${crypto.randomUUID()}@example.org` },
+  });
   await eventually(page, async () => (await messagesOf(page, `order_id=${id}&status=kept`)).length > 0);
   await page.getByRole('link', { name: 'Messages' }).click();
   await page.getByText('Customers receive no e-mail.').waitFor();
@@ -19,7 +21,10 @@ test('a kept e-mail is shown as text, and its link opens the shop in another tab
   await message.getByText('Kept, not sent').click();
   await message.locator('pre').getByText('Ada <i>Reader</i>').waitFor();
   await checkLayout(page, 'messages');
-  const [shop] = await Promise.all([page.context().waitForEvent('page'), message.locator('pre a[href$="/orders"]').click()]);
+  const [shop] = await Promise.all([
+    page.context().waitForEvent('page'),
+    message.locator('pre a[href$="/orders"]').click(),
+  ]);
   await shop.waitForURL('**/orders');
   await message.getByRole('link', { name: 'Open the order' }).click();
   await page.getByRole('region', { name: 'Messages' }).getByText('Order confirmation').waitFor();
@@ -27,7 +32,9 @@ test('a kept e-mail is shown as text, and its link opens the shop in another tab
 
 test('an endpoint shows its secret once, and its failed delivery is a task until it is sent again', async (t) => {
   let status = 410;
-  const receiver = createServer((request, response) => response.writeHead(status, { Connection: 'close' }).end()).listen(0, '127.0.0.1');
+  const receiver = createServer((request, response) =>
+    response.writeHead(status, { Connection: 'close' }).end(),
+  ).listen(0, '127.0.0.1');
   await once(receiver, 'listening');
   t.after(() => receiver.close());
   const url = `http://127.0.0.1:${receiver.address().port}/hook`;
@@ -43,7 +50,8 @@ test('an endpoint shows its secret once, and its failed delivery is a task until
   await checkLayout(page, 'webhook');
 
   const { id } = await orderOneBook(page);
-  const hasDelivery = (state) => eventually(page, async () => (await messagesOf(page, `order_id=${id}&channel=webhook&status=${state}`)).length > 0);
+  const hasDelivery = (state) =>
+    eventually(page, async () => (await messagesOf(page, `order_id=${id}&channel=webhook&status=${state}`)).length > 0);
   await hasDelivery('failed');
   await page.getByRole('link', { name: 'Overview' }).click();
   await page.getByRole('link', { name: 'failed message' }).click();

@@ -30,7 +30,9 @@ test('order timeline', async (t) => {
   await consolePage.goto(`/console${new URL(page.url()).pathname}`);
   await consolePage.getByRole('listbox').press('Home');
   for (let i = 0; i < 6; i++) await consolePage.getByRole('listbox').press('ArrowDown');
-  await consolePage.getByText('Attempt 1: completed.').evaluate((heading) => scrollBy(0, heading.getBoundingClientRect().top - 16));
+  await consolePage
+    .getByText('Attempt 1: completed.')
+    .evaluate((heading) => scrollBy(0, heading.getBoundingClientRect().top - 16));
   await screenshot(consolePage, 'console-order');
 });
 

@@ -3,7 +3,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { TOKEN } from './operator.js';
-import { accessible, buy, fillIn, hasHeading, newShopper, sentOrders, totalsText, visit, waitForTotal } from './shopper.js';
+import {
+  accessible,
+  buy,
+  fillIn,
+  hasHeading,
+  newShopper,
+  sentOrders,
+  totalsText,
+  visit,
+  waitForTotal,
+} from './shopper.js';
 
 const CART = { placed: [], cart: { items: [{ book_id: 'bk_0267', quantity: 1 }] } };
 const unique = () => crypto.randomUUID().slice(0, 18).toUpperCase();
@@ -17,14 +27,20 @@ async function openCheckout(t, before) {
 
 // Runs `action` and returns the quote that follows it, once it can be ordered.
 async function nextQuote(page, action) {
-  const [response] = await Promise.all([page.waitForResponse((candidate) => candidate.url().endsWith('/v1/quotes') && candidate.ok()), action()]);
+  const [response] = await Promise.all([
+    page.waitForResponse((candidate) => candidate.url().endsWith('/v1/quotes') && candidate.ok()),
+    action(),
+  ]);
   await waitForTotal(page);
   return response.json();
 }
 
 async function createVoucher(page, terms) {
   const code = unique();
-  const response = await page.request.post('/admin/v1/vouchers', { headers: { Authorization: `Bearer ${TOKEN()}` }, data: { code, ...terms } });
+  const response = await page.request.post('/admin/v1/vouchers', {
+    headers: { Authorization: `Bearer ${TOKEN()}` },
+    data: { code, ...terms },
+  });
   assert.ok(response.ok(), await response.text());
   return code;
 }
@@ -34,20 +50,31 @@ async function enterVoucher(page, code) {
   await page.getByLabel('Voucher code').press('Enter');
 }
 
-const changeShop = (page, changes) => page.route('**/v1/shop', async (route) => route.fulfill({ json: { ...await (await route.fetch()).json(), ...changes } }));
+const changeShop = (page, changes) =>
+  page.route('**/v1/shop', async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), ...changes } }),
+  );
 
 test('the delivery method and a voucher change the total, and the order has the parts that were shown', async (t) => {
   const { page, orders } = await openCheckout(t);
   await waitForTotal(page);
   const express = await nextQuote(page, () => page.getByLabel('Express').check());
   for (const { shipping_class: name, price, days_max: days } of express.delivery_options) {
-    assert.match(await page.locator('.options label', { hasText: name }).innerText(), new RegExp(`${days} working days?[^]*${euros(price.minor)}`));
+    assert.match(
+      await page.locator('.options label', { hasText: name }).innerText(),
+      new RegExp(`${days} working days?[^]*${euros(price.minor)}`),
+    );
   }
   const code = await createVoucher(page, { amount: { currency: 'EUR', minor: 250 } });
   const { totals } = await nextQuote(page, () => enterVoucher(page, code.toLowerCase()));
   const grand = express.totals.grand.minor - 250;
   const shown = await totalsText(page);
-  assert.match(shown, new RegExp(`^Subtotal ${euros(totals.items.minor)} Voucher ${code} −€2.50 Delivery ${euros(totals.delivery.minor)} Includes [\\d.]+% tax ${euros(totals.tax.minor)} Total ${euros(grand)}$`));
+  assert.match(
+    shown,
+    new RegExp(
+      `^Subtotal ${euros(totals.items.minor)} Voucher ${code} −€2.50 Delivery ${euros(totals.delivery.minor)} Includes [\\d.]+% tax ${euros(totals.tax.minor)} Total ${euros(grand)}$`,
+    ),
+  );
   assert.deepEqual(await accessible(page), []);
   assert.deepEqual(orders, []);
   await page.getByRole('button', { name: `Order with obligation to pay: ${euros(grand)}` }).click();
@@ -62,8 +89,14 @@ test('a rejected voucher is explained at its field, and the total is without it'
   const before = await totalsText(page);
   const cases = [
     [unique(), 'We do not recognise this code.'],
-    [await createVoucher(page, { percentage_basis_points: 1000, minimum: { currency: 'EUR', minor: 99_900 } }), 'Your cart is below the minimum'],
-    [await createVoucher(page, { percentage_basis_points: 1000, excluded_books: [{ id: 'bk_0267' }] }), 'does not apply to these books'],
+    [
+      await createVoucher(page, { percentage_basis_points: 1000, minimum: { currency: 'EUR', minor: 99_900 } }),
+      'Your cart is below the minimum',
+    ],
+    [
+      await createVoucher(page, { percentage_basis_points: 1000, excluded_books: [{ id: 'bk_0267' }] }),
+      'does not apply to these books',
+    ],
   ];
   for (const [code, message] of cases) {
     await enterVoucher(page, code);
@@ -90,12 +123,17 @@ test('a voucher that was not applied, or is used up meanwhile, needs another cli
   await second.page.locator('.voucher .error').getByText('This voucher has been used up.').waitFor();
   await buy(second.page).click();
   await hasHeading(second.page, 'Paid, and ready to go out.');
-  assert.deepEqual(second.orders.map(({ voucher }) => voucher), [code, undefined]);
+  assert.deepEqual(
+    second.orders.map(({ voucher }) => voucher),
+    [code, undefined],
+  );
 });
 
 test('no order is sent before its total was shown, and a superseded quote is discarded', async (t) => {
   let hold = true;
-  const { page, orders } = await openCheckout(t, (empty) => empty.route('**/v1/quotes', (route) => (hold ? undefined : route.continue())));
+  const { page, orders } = await openCheckout(t, (empty) =>
+    empty.route('**/v1/quotes', (route) => (hold ? undefined : route.continue())),
+  );
   const submit = () => page.locator('form').evaluate((form) => form.requestSubmit());
   await submit();
   await page.getByText('Please check the total first. Nothing was ordered.').waitFor();
@@ -106,27 +144,35 @@ test('no order is sent before its total was shown, and a superseded quote is dis
   assert.match(await totalsText(page), /Delivery Free/);
 
   // Autofill changes the destination without an event, immediately before the click.
-  const { totals } = await nextQuote(page, () => page.locator('form').evaluate((form) => {
-    form.elements['/shipping_address/country'].value = 'FR';
-    form.requestSubmit();
-  }));
+  const { totals } = await nextQuote(page, () =>
+    page.locator('form').evaluate((form) => {
+      form.elements['/shipping_address/country'].value = 'FR';
+      form.requestSubmit();
+    }),
+  );
   assert.deepEqual(orders, []);
   await fillIn(page, { 'Postal code': '75001' });
   await submit();
   await page.waitForURL('**/orders/*');
-  assert.deepEqual(orders.map(({ expected_total }) => expected_total), [totals.grand]);
+  assert.deepEqual(
+    orders.map(({ expected_total }) => expected_total),
+    [totals.grand],
+  );
 });
 
 test('the postal code is sent once the tax depends on it, and a rate shows three decimals', async (t) => {
   const postalCodes = [];
   const errors = [{ pointer: '/shipping_address/postal_code', code: 'postal_code_required' }];
-  const { page } = await openCheckout(t, (empty) => empty.route('**/v1/quotes', async (route) => {
-    postalCodes.push(route.request().postDataJSON().shipping_address.postal_code);
-    if (!postalCodes.at(-1)) return route.fulfill({ status: 422, json: { status: 422, code: 'validation_failed', errors } });
-    const quote = await (await route.fetch()).json();
-    quote.totals.taxes[0].rate_basis_points = 887.5;
-    return route.fulfill({ json: quote });
-  }));
+  const { page } = await openCheckout(t, (empty) =>
+    empty.route('**/v1/quotes', async (route) => {
+      postalCodes.push(route.request().postDataJSON().shipping_address.postal_code);
+      if (!postalCodes.at(-1))
+        return route.fulfill({ status: 422, json: { status: 422, code: 'validation_failed', errors } });
+      const quote = await (await route.fetch()).json();
+      quote.totals.taxes[0].rate_basis_points = 887.5;
+      return route.fulfill({ json: quote });
+    }),
+  );
   await fillIn(page, { Country: 'DE', 'Postal code': '10115' });
   await waitForTotal(page);
   assert.deepEqual([postalCodes[0], postalCodes.at(-1)], [undefined, '10115']);
@@ -136,11 +182,13 @@ test('the postal code is sent once the tax depends on it, and a rate shows three
 test('a total cannot be ordered at the moment at which it appears', async (t) => {
   const { page, orders } = await openCheckout(t);
   await waitForTotal(page);
-  await page.locator('form').evaluate((form) => new MutationObserver((_, observer) => {
-    if (!/\d/.test(form.querySelector('[type=submit]').textContent)) return;
-    observer.disconnect();
-    form.requestSubmit();
-  }).observe(form.querySelector('[type=submit]'), { subtree: true, childList: true, characterData: true }));
+  await page.locator('form').evaluate((form) =>
+    new MutationObserver((_, observer) => {
+      if (!/\d/.test(form.querySelector('[type=submit]').textContent)) return;
+      observer.disconnect();
+      form.requestSubmit();
+    }).observe(form.querySelector('[type=submit]'), { subtree: true, childList: true, characterData: true }),
+  );
   await page.getByLabel('Express').check();
   await page.getByText('Please check the total first.').waitFor();
   assert.deepEqual(orders, []);
@@ -163,9 +211,23 @@ test('the pages follow the served countries and the tax setting, and link to the
   await page.getByText('Plus tax and delivery').waitFor();
   await page.getByRole('link', { name: 'Check out' }).click();
   await page.getByText('appear once we know where to deliver').waitFor();
-  assert.deepEqual(await page.getByLabel('Country').locator('option').allTextContents(), ['Choose', 'Austria', 'Germany']);
+  assert.deepEqual(await page.getByLabel('Country').locator('option').allTextContents(), [
+    'Choose',
+    'Austria',
+    'Germany',
+  ]);
   assert.deepEqual(await page.locator('form a').allTextContents(), ['Terms', 'Privacy', 'Returns']);
-  assert.deepEqual(await page.locator('footer a').allTextContents(), ['How buying works', 'Withdraw from contract here', 'Imprint', 'Terms', 'Privacy', 'Returns']);
-  const [terms] = await Promise.all([page.context().waitForEvent('page'), page.locator('form').getByRole('link', { name: 'Terms' }).click()]);
+  assert.deepEqual(await page.locator('footer a').allTextContents(), [
+    'How buying works',
+    'Withdraw from contract here',
+    'Imprint',
+    'Terms',
+    'Privacy',
+    'Returns',
+  ]);
+  const [terms] = await Promise.all([
+    page.context().waitForEvent('page'),
+    page.locator('form').getByRole('link', { name: 'Terms' }).click(),
+  ]);
   await hasHeading(terms, 'Terms');
 });

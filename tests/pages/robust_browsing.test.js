@@ -8,13 +8,43 @@ import { accessible, hasHeading, returnToTab, visit } from './shopper.js';
 
 const euros = (minor) => ({ currency: 'EUR', minor });
 const BOOK = {
-  id: 'bk_0267', isbn13: '9780306406157', title: 'The Salt Road', subtitle: 'A Winter Crossing', authors: ['Ines Varga'], year: 1987, language: 'en',
-  subjects: ['travel'], description: 'The first paragraph.\n\nThe <b>second</b> one.', price: euros(1250), available: 9,
-  contributors: [{ name: 'Tom Okafor', role: 'translator' }, { name: 'Lea Brandt', role: 'translator' }], publisher: 'Heron & Daughters', binding: 'paperback',
-  series: { name: 'Crossings', volume: '2' }, other_titles: ['A sóút'], publication_date: '2019-03-01', supplier_availability: 'out_of_print',
-  condition: 'very_good', condition_note: 'Name on the flyleaf.', other_offers: [{ id: 'bk_0094', title: 'The Salt Road', language: 'en', condition: 'new', binding: 'paperback', price: euros(1234567), available: 0 }],
+  id: 'bk_0267',
+  isbn13: '9780306406157',
+  title: 'The Salt Road',
+  subtitle: 'A Winter Crossing',
+  authors: ['Ines Varga'],
+  year: 1987,
+  language: 'en',
+  subjects: ['travel'],
+  description: 'The first paragraph.\n\nThe <b>second</b> one.',
+  price: euros(1250),
+  available: 9,
+  contributors: [
+    { name: 'Tom Okafor', role: 'translator' },
+    { name: 'Lea Brandt', role: 'translator' },
+  ],
+  publisher: 'Heron & Daughters',
+  binding: 'paperback',
+  series: { name: 'Crossings', volume: '2' },
+  other_titles: ['A sóút'],
+  publication_date: '2019-03-01',
+  supplier_availability: 'out_of_print',
+  condition: 'very_good',
+  condition_note: 'Name on the flyleaf.',
+  other_offers: [
+    {
+      id: 'bk_0094',
+      title: 'The Salt Road',
+      language: 'en',
+      condition: 'new',
+      binding: 'paperback',
+      price: euros(1234567),
+      available: 0,
+    },
+  ],
 };
-const mockBook = (page, book = () => BOOK) => page.route(`**/v1/books/${BOOK.id}`, (route) => route.fulfill({ json: book() }));
+const mockBook = (page, book = () => BOOK) =>
+  page.route(`**/v1/books/${BOOK.id}`, (route) => route.fulfill({ json: book() }));
 const textOf = async (locator) => (await locator.innerText()).replace(/\s+/g, ' ').trim();
 const books = (page) => page.locator('#books .book');
 
@@ -25,9 +55,21 @@ test('the book page shows the trade details and other offers, and links to the s
   await page.getByText('A Winter Crossing').waitFor();
   await page.getByRole('button', { name: 'Add to cart' }).waitFor();
   const text = await textOf(page.locator('.about'));
-  for (const part of ['Paperback · Used, very good Name on the flyleaf.', 'Paperback · New €12,345.67 Sold out', 'Translated by Tom Okafor, Lea Brandt',
-    'Crossings, volume 2', 'A sóút', 'Heron & Daughters', '1 March 2019', 'Out of print']) assert.ok(text.includes(part), `${part} is not in: ${text}`);
-  assert.deepEqual(await page.locator('.description p').allTextContents(), ['The first paragraph.', 'The <b>second</b> one.']);
+  for (const part of [
+    'Paperback · Used, very good Name on the flyleaf.',
+    'Paperback · New €12,345.67 Sold out',
+    'Translated by Tom Okafor, Lea Brandt',
+    'Crossings, volume 2',
+    'A sóút',
+    'Heron & Daughters',
+    '1 March 2019',
+    'Out of print',
+  ])
+    assert.ok(text.includes(part), `${part} is not in: ${text}`);
+  assert.deepEqual(await page.locator('.description p').allTextContents(), [
+    'The first paragraph.',
+    'The <b>second</b> one.',
+  ]);
   assert.deepEqual(await accessible(page), []);
   const request = page.waitForRequest(/v1\/books\?series=Crossings/);
   await page.getByRole('link', { name: 'Crossings' }).click();
@@ -46,8 +88,13 @@ test('the link of an author lists only books by that author', async (t) => {
 // ---- Languages ----
 
 test('the shop uses the first supported language of the browser, and remembers a switch', async (t) => {
-  const languages = (page) => page.addInitScript(() => Object.defineProperty(navigator, 'languages', { value: ['fr-FR', 'en_US@posix', 'de-AT', 'en'] }));
-  const page = await visit(t, `/books/${BOOK.id}`, { before: (empty) => Promise.all([languages(empty), mockBook(empty)]) });
+  const languages = (page) =>
+    page.addInitScript(() =>
+      Object.defineProperty(navigator, 'languages', { value: ['fr-FR', 'en_US@posix', 'de-AT', 'en'] }),
+    );
+  const page = await visit(t, `/books/${BOOK.id}`, {
+    before: (empty) => Promise.all([languages(empty), mockBook(empty)]),
+  });
   await page.getByRole('button', { name: 'In den Warenkorb' }).click({ clickCount: 2 });
   await page.getByText('2 Exemplare in Ihrem Warenkorb.').waitFor();
   assert.equal(await page.locator('html').getAttribute('lang'), 'de');
@@ -61,7 +108,10 @@ test('the shop uses the first supported language of the browser, and remembers a
 });
 
 test('the shop starts in English if the file of the language cannot be loaded', async (t) => {
-  const page = await visit(t, '/help', { locale: 'de-DE', before: (empty) => empty.route('**/assets/de.*.js', (route) => route.abort()) });
+  const page = await visit(t, '/help', {
+    locale: 'de-DE',
+    before: (empty) => empty.route('**/assets/de.*.js', (route) => route.abort()),
+  });
   await hasHeading(page, 'How buying works');
 });
 
@@ -72,16 +122,26 @@ function translate(manner) {
   const font = (text) => Object.assign(document.createElement('font'), { textContent: text.toUpperCase() });
   const manners = {
     'wraps each text': (_, texts) => texts.forEach((node) => node.replaceWith(font(node.data))),
-    'uses the methods that React uses': (parent, texts) => texts.forEach((node) => {
-      parent.insertBefore(font(node.data), node);
-      parent.removeChild(node);
-    }),
+    'uses the methods that React uses': (parent, texts) =>
+      texts.forEach((node) => {
+        parent.insertBefore(font(node.data), node);
+        parent.removeChild(node);
+      }),
     'merges texts in place': (_, texts) => {
-      const translated = texts.map(({ data }) => data).join('').toUpperCase();
-      texts.forEach((node, index) => { node.data = index === texts.length - 1 ? translated : ''; });
+      const translated = texts
+        .map(({ data }) => data)
+        .join('')
+        .toUpperCase();
+      texts.forEach((node, index) => {
+        node.data = index === texts.length - 1 ? translated : '';
+      });
     },
-    'copies and reorders inline elements': (parent) => parent.replaceChildren(...[...parent.childNodes].reverse().map((node) => (
-      node instanceof Text ? node.data.toUpperCase() : node.cloneNode(true)))),
+    'copies and reorders inline elements': (parent) =>
+      parent.replaceChildren(
+        ...[...parent.childNodes]
+          .reverse()
+          .map((node) => (node instanceof Text ? node.data.toUpperCase() : node.cloneNode(true))),
+      ),
   };
   for (const parent of document.querySelectorAll('body :not(svg *, font, noscript)')) {
     const texts = [...parent.childNodes].filter((node) => node instanceof Text);
@@ -89,7 +149,12 @@ function translate(manner) {
   }
 }
 
-for (const manner of ['wraps each text', 'uses the methods that React uses', 'merges texts in place', 'copies and reorders inline elements']) {
+for (const manner of [
+  'wraps each text',
+  'uses the methods that React uses',
+  'merges texts in place',
+  'copies and reorders inline elements',
+]) {
   test(`a page keeps updating under a translator that ${manner}`, async (t) => {
     let book = BOOK;
     const page = await visit(t, `/books/${BOOK.id}`, { before: (empty) => mockBook(empty, () => book) });
@@ -99,7 +164,7 @@ for (const manner of ['wraps each text', 'uses the methods that React uses', 'me
     await add.click();
     assert.equal(await textOf(page.locator('.about [role=status]')), '2 copies in your cart. GO TO THE CART');
     assert.equal(await textOf(page.locator('.count')), '2');
-    assert.equal(await textOf(page.locator('h1')), 'THE SALT ROAD');  // Unchanged text stays translated.
+    assert.equal(await textOf(page.locator('h1')), 'THE SALT ROAD'); // Unchanged text stays translated.
 
     await page.evaluate(translate, manner);
     book = { ...BOOK, price: euros(990), series: { name: 'Passages' }, contributors: BOOK.contributors.slice(1) };
@@ -119,7 +184,8 @@ test('the order page and the console keep updating when they are translated', as
 
   const operator = await signIn(t);
   await operator.evaluate(translate, 'wraps each text');
-  for (const name of ['System', 'Audit log']) await operator.getByRole('navigation').getByRole('link', { name }).click();
+  for (const name of ['System', 'Audit log'])
+    await operator.getByRole('navigation').getByRole('link', { name }).click();
   await hasHeading(operator, 'Audit log');
 });
 
@@ -129,10 +195,17 @@ test('other scripts get the native DOM methods and properties', async (t) => {
   const replaced = await page.locator('h1').evaluate((heading) => {
     const untouched = document.body.appendChild(document.createElement('iframe')).contentDocument;
     const names = [];
-    for (const [node, reference] of [[heading, untouched.createElement('h1')], [heading.firstChild, untouched.createTextNode('')]]) {
+    for (const [node, reference] of [
+      [heading, untouched.createElement('h1')],
+      [heading.firstChild, untouched.createTextNode('')],
+    ]) {
       for (let owner = node; owner; owner = Object.getPrototypeOf(owner)) {
         for (const [name, { value, get, set }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
-          if (name in reference && [value, get, set].some((part) => typeof part === 'function' && !`${part}`.includes('[native code]'))) names.push(name);
+          if (
+            name in reference &&
+            [value, get, set].some((part) => typeof part === 'function' && !`${part}`.includes('[native code]'))
+          )
+            names.push(name);
         }
       }
     }
@@ -145,7 +218,7 @@ test('navigation works when another script changes the DOM in the same task', as
   const page = await visit(t, '/help');
   await hasHeading(page, 'How buying works');
   await page.getByRole('link', { name: 'Cart', exact: true }).evaluate((link) => {
-    link.click();  // React renders in a microtask.
+    link.click(); // React renders in a microtask.
     document.body.removeChild(document.body.appendChild(document.createElement('iframe')));
   });
   await hasHeading(page, 'Cart');
@@ -158,7 +231,9 @@ test('navigation works when another script changes the DOM in the same task', as
 
 test('a late page of the previous query is discarded', async (t) => {
   const page = await visit(t);
-  await page.route(/cursor=/, () => { /* The response is withheld. */ });
+  await page.route(/cursor=/, () => {
+    /* The response is withheld. */
+  });
   const requested = page.waitForRequest(/cursor=/);
   await page.getByRole('button', { name: 'Show more' }).click();
   await requested;
@@ -171,7 +246,11 @@ test('a late page of the previous query is discarded', async (t) => {
 
 test('a failed "Show more" is reported and can be repeated', async (t) => {
   const page = await visit(t);
-  await page.route(/cursor=/, (route) => route.fulfill({ body: '<p>Sign in to this network</p>', contentType: 'text/html' }), { times: 1 });
+  await page.route(
+    /cursor=/,
+    (route) => route.fulfill({ body: '<p>Sign in to this network</p>', contentType: 'text/html' }),
+    { times: 1 },
+  );
   await page.getByRole('button', { name: 'Show more' }).click();
   await page.getByText('We could not load more books.').waitFor();
   await page.getByRole('button', { name: 'Show more' }).click();
@@ -209,12 +288,30 @@ test('the search starts only when an input method commits its text', async (t) =
 
 // ---- Large text ----
 
-const CART = { key: '0123456789abcdef', items: [{ book_id: BOOK.id, quantity: 2 }, { book_id: 'bk_0094', quantity: 1 }] };
-const PAGES = { '/?language=en': '.chosen', [`/books/${BOOK.id}`]: '.book-section', '/cart': '.sum', '/cart/checkout': '.totals', '/orders': '.orders svg', [`/orders/${ID}`]: '.steps', '/help': '.help' };
+const CART = {
+  key: '0123456789abcdef',
+  items: [
+    { book_id: BOOK.id, quantity: 2 },
+    { book_id: 'bk_0094', quantity: 1 },
+  ],
+};
+const PAGES = {
+  '/?language=en': '.chosen',
+  [`/books/${BOOK.id}`]: '.book-section',
+  '/cart': '.sum',
+  '/cart/checkout': '.totals',
+  '/orders': '.orders svg',
+  [`/orders/${ID}`]: '.steps',
+  '/help': '.help',
+};
 
 for (const locale of ['en-IE', 'de-DE']) {
   test(`text at 200 % needs no sideways scrolling and splits no word of the header, in ${locale}`, async (t) => {
-    const page = await visit(t, '/help', { locale, kept: { ...MINE, cart: CART }, before: (empty) => Promise.all([mockBook(empty), mockOrder(empty, () => ({ ...ORDER, status: 'executing' }))]) });
+    const page = await visit(t, '/help', {
+      locale,
+      kept: { ...MINE, cart: CART },
+      before: (empty) => Promise.all([mockBook(empty), mockOrder(empty, () => ({ ...ORDER, status: 'executing' }))]),
+    });
     for (const [path, selector] of Object.entries(PAGES)) {
       await page.goto(path);
       await page.locator(selector).first().waitFor({ state: 'attached' });
@@ -226,14 +323,24 @@ for (const locale of ['en-IE', 'de-DE']) {
         await page.setViewportSize({ width, height: 700 });
         assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, path);
       }
-      const splitWords = await page.locator('.head a').evaluateAll((links) => links.flatMap(({ firstChild: text }) => [...text.data.matchAll(/\S+/g)].filter((word) => {
-        const range = new Range();
-        range.setStart(text, word.index);
-        range.setEnd(text, word.index + word[0].length);
-        return range.getClientRects().length > 1;
-      }).map(([word]) => word)));
+      const splitWords = await page.locator('.head a').evaluateAll((links) =>
+        links.flatMap(({ firstChild: text }) =>
+          [...text.data.matchAll(/\S+/g)]
+            .filter((word) => {
+              const range = new Range();
+              range.setStart(text, word.index);
+              range.setEnd(text, word.index + word[0].length);
+              return range.getClientRects().length > 1;
+            })
+            .map(([word]) => word),
+        ),
+      );
       assert.deepEqual(splitWords, [], path);
-      if (process.env.PICTURES) await page.screenshot({ path: `${process.env.PICTURES}/large${path.replace(/\W+/g, '-')}-${locale}.png`, fullPage: true });
+      if (process.env.PICTURES)
+        await page.screenshot({
+          path: `${process.env.PICTURES}/large${path.replace(/\W+/g, '-')}-${locale}.png`,
+          fullPage: true,
+        });
     }
   });
 }
@@ -246,13 +353,21 @@ test('the scripts of all shop pages together, with a second language, take at mo
   await books(page).first().waitFor();
   const sizes = await page.evaluate(async () => {
     const entry = document.querySelector('script[type=module]').src;
-    const pages = [...(await (await fetch(entry)).text()).matchAll(/import\("(.+?)"\)/g)].map(([, path]) => new URL(path, entry).href);
+    const pages = [...(await (await fetch(entry)).text()).matchAll(/import\("(.+?)"\)/g)].map(
+      ([, path]) => new URL(path, entry).href,
+    );
     await Promise.all(pages.map((url) => import(url)));
-    const scripts = performance.getEntriesByType('resource').filter(({ name, initiatorType }) => name.endsWith('.js') && initiatorType !== 'fetch');
+    const scripts = performance
+      .getEntriesByType('resource')
+      .filter(({ name, initiatorType }) => name.endsWith('.js') && initiatorType !== 'fetch');
     return Object.fromEntries(scripts.map(({ name, encodedBodySize }) => [name, encodedBodySize]));
   });
   const bytes = Object.values(sizes).reduce((sum, size) => sum + size, 0);
   t.diagnostic(`${bytes} bytes in ${Object.keys(sizes).length} files`);
-  for (const name of ['purchase_pages', 'de']) assert.ok(Object.keys(sizes).some((url) => url.includes(`/${name}.`)), name);
+  for (const name of ['purchase_pages', 'de'])
+    assert.ok(
+      Object.keys(sizes).some((url) => url.includes(`/${name}.`)),
+      name,
+    );
   assert.ok(bytes > 0 && bytes <= 100_000, `${bytes} bytes`);
 });

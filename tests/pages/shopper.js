@@ -7,13 +7,17 @@ import { AxeBuilder } from '@axe-core/playwright';
 import { chromium } from 'playwright-core';
 
 const BASE_URL = process.env.BOOKSTORE_URL ?? 'http://localhost:8080';
-const executablePath = process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
+const executablePath =
+  process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
 // The hash of `body {}`. Playwright inserts this style for a screenshot in Firefox, which reports a violation.
 const SCREENSHOT_STYLE = 'sha256-YjaKGiklmzC6wjXA513HAMmzus8VE61XCOT+SmwNZWA=';
 
 let browser;
-export const launch = (options) => chromium.launch({ executablePath, args: ['--disable-background-networking'], ...options });
-before(async () => { browser = await launch(); });
+export const launch = (options) =>
+  chromium.launch({ executablePath, args: ['--disable-background-networking'], ...options });
+before(async () => {
+  browser = await launch();
+});
 after(() => browser.close());
 
 // Closing a context disposes of the responses that running route handlers still read, so their errors
@@ -21,7 +25,7 @@ after(() => browser.close());
 async function closeContext(context) {
   for (const page of context.pages()) {
     await page.close();
-    await page.unrouteAll({ behavior: 'ignoreErrors' }).catch(() => {});  // Takes effect, but reports the closed page.
+    await page.unrouteAll({ behavior: 'ignoreErrors' }).catch(() => {}); // Takes effect, but reports the closed page.
   }
   await context.close();
 }
@@ -32,14 +36,30 @@ async function closeContext(context) {
 export async function visit(test, path = '/', { kept, before: prepare, using = browser, ...options } = {}) {
   // The platform trusts X-Forwarded-For from localhost.
   const clientAddress = `10.${randomNumber() % 250}.${randomNumber() % 250}.${randomNumber() % 250}`;
-  const context = await using.newContext({ baseURL: BASE_URL, extraHTTPHeaders: { 'X-Forwarded-For': clientAddress }, viewport: { width: 1280, height: 900 }, locale: 'en-IE', reducedMotion: 'reduce',
-    ...kept && { storageState: { cookies: [], origins: [{ origin: new URL(BASE_URL).origin, localStorage: [{ name: 'bookstore', value: JSON.stringify(kept) }] }] } },
+  const context = await using.newContext({
+    baseURL: BASE_URL,
+    extraHTTPHeaders: { 'X-Forwarded-For': clientAddress },
+    viewport: { width: 1280, height: 900 },
+    locale: 'en-IE',
+    reducedMotion: 'reduce',
+    ...(kept && {
+      storageState: {
+        cookies: [],
+        origins: [
+          { origin: new URL(BASE_URL).origin, localStorage: [{ name: 'bookstore', value: JSON.stringify(kept) }] },
+        ],
+      },
+    }),
     ...options,
   });
   context.setDefaultTimeout(10_000);
   const pageErrors = [];
-  context.on('weberror', (error) => { if (!error.error().stack?.includes(SCREENSHOT_STYLE)) pageErrors.push(error.error().stack); });
-  context.on('console', (message) => { if (message.text().includes('Content Security Policy')) pageErrors.push(message.text()); });
+  context.on('weberror', (error) => {
+    if (!error.error().stack?.includes(SCREENSHOT_STYLE)) pageErrors.push(error.error().stack);
+  });
+  context.on('console', (message) => {
+    if (message.text().includes('Content Security Policy')) pageErrors.push(message.text());
+  });
   test.after(async () => {
     await closeContext(context);
     assert.deepEqual(pageErrors, []);
@@ -68,8 +88,15 @@ export async function addToCart(page, ...titles) {
 // Each shopper gets random details, because the fraud rules count orders that share them.
 const randomNumber = () => Math.floor(Math.random() * 1e9);
 export const newShopper = () => ({
-  'E-mail': `ada.${randomNumber()}@example.org`, 'Full name': 'Ada Reader', Country: 'IE', 'Street and number': `${randomNumber() % 900} Lombard Street`,
-  'Town or city': 'Dublin', Eircode: 'D02 AF30', 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123',
+  'E-mail': `ada.${randomNumber()}@example.org`,
+  'Full name': 'Ada Reader',
+  Country: 'IE',
+  'Street and number': `${randomNumber() % 900} Lombard Street`,
+  'Town or city': 'Dublin',
+  Eircode: 'D02 AF30',
+  'Card number': newCard(),
+  'Valid until': '1230',
+  'Security code': '123',
 });
 
 // Fills fields by label. Sets each value at once, without individual key events.
@@ -104,7 +131,9 @@ export const waitForTotal = (page) => page.locator('form [type=submit][aria-disa
 // Returns a list that receives the body of every order that the page sends.
 export function sentOrders(page) {
   const bodies = [];
-  page.on('request', (request) => { if (request.method() === 'POST' && request.url().endsWith('/v1/checkout')) bodies.push(request.postDataJSON()); });
+  page.on('request', (request) => {
+    if (request.method() === 'POST' && request.url().endsWith('/v1/checkout')) bodies.push(request.postDataJSON());
+  });
   return bodies;
 }
 
@@ -122,7 +151,9 @@ export async function hasHeading(page, text) {
 // Returns the axe-core violations as readable strings; empty if there are none.
 export async function accessible(page) {
   const { violations } = await new AxeBuilder({ page }).analyze();
-  return violations.flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`));
+  return violations.flatMap(({ id, nodes }) =>
+    nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`),
+  );
 }
 
 export const storedState = (page) => page.evaluate(() => JSON.parse(localStorage.getItem('bookstore') ?? '{}'));
@@ -132,8 +163,10 @@ export const storedState = (page) => page.evaluate(() => JSON.parse(localStorage
 export function newCard(scenario = '') {
   const digits = scenario ? `40000099${scenario}` : '424242';
   const body = digits + Array.from({ length: 15 - digits.length }, () => Math.floor(Math.random() * 10)).join('');
-  const sum = [...body].reverse().reduce((all, digit, i) => all + (i % 2 ? +digit : [0, 2, 4, 6, 8, 1, 3, 5, 7, 9][+digit]), 0);
-  return body + (10 - sum % 10) % 10;
+  const sum = [...body]
+    .reverse()
+    .reduce((all, digit, i) => all + (i % 2 ? +digit : [0, 2, 4, 6, 8, 1, 3, 5, 7, 9][+digit]), 0);
+  return body + ((10 - (sum % 10)) % 10);
 }
 export const DECLINED = '14';
 export const SLOW_CAPTURE = '09';

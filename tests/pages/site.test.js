@@ -11,15 +11,26 @@ const NAME = process.env.BOOKSTORE_SHOP_NAME ?? 'Bookstore';
 // Opens a path below the shop's root. Fails the test if a request leaves the root or a file is missing.
 async function open(t, path, options) {
   const wrong = [];
-  const page = await visit(t, ROOT + path, { ignoreHTTPSErrors: true, ...options, before: (opened) => {
-    opened.on('request', (request) => { if (!request.url().startsWith(ROOT)) wrong.push(request.url()); });
-    opened.on('response', (response) => { if (response.url().includes('/assets/') && response.status() >= 400) wrong.push(response.url()); });
-  } });
+  const page = await visit(t, ROOT + path, {
+    ignoreHTTPSErrors: true,
+    ...options,
+    before: (opened) => {
+      opened.on('request', (request) => {
+        if (!request.url().startsWith(ROOT)) wrong.push(request.url());
+      });
+      opened.on('response', (response) => {
+        if (response.url().includes('/assets/') && response.status() >= 400) wrong.push(response.url());
+      });
+    },
+  });
   t.after(() => assert.deepEqual(wrong, []));
   return page;
 }
 
-const linksOutsideRoot = (page) => page.locator('a').evaluateAll((links, root) => links.map(({ href }) => href).filter((href) => !href.startsWith(root)), ROOT);
+const linksOutsideRoot = (page) =>
+  page
+    .locator('a')
+    .evaluateAll((links, root) => links.map(({ href }) => href).filter((href) => !href.startsWith(root)), ROOT);
 
 test('without JavaScript, links lead from the home page to a book and its author', async (t) => {
   const page = await open(t, '', { javaScriptEnabled: false, locale: 'de-AT' });
@@ -40,12 +51,14 @@ test('the page that the server sends has no accessibility violation', async (t) 
   await page.route('**/assets/*.js', (route) => route.abort());
   for (const path of ['', 'books/bk_0003', 'books/none']) {
     await page.goto(ROOT + path);
-    await page.locator('main').evaluate((main) => { main.style.display = 'grid'; });
+    await page.locator('main').evaluate((main) => {
+      main.style.display = 'grid';
+    });
     assert.deepEqual(await accessible(page), [], path);
   }
 });
 
-test('a purchase stays below the root, and the first page\'s canonical link is removed', async (t) => {
+test("a purchase stays below the root, and the first page's canonical link is removed", async (t) => {
   const page = await open(t, 'books/bk_0003/');
   await page.getByRole('button', { name: 'Add to cart' }).click();
   assert.match(await page.locator('link[rel=canonical]').getAttribute('href'), /\/books\/bk_0003$/);

@@ -10,19 +10,30 @@ const books = (page) => page.locator('#books .book');
 const textOf = async (locator) => (await locator.innerText()).replace(/\s+/g, ' ');
 
 // Replaces members of the real responses to `url`.
-const amend = (page, url, changes) => page.route(url, async (route) => {
-  const body = await (await route.fetch()).json();
-  await route.fulfill({ json: { ...body, ...changes(body) } });
-});
+const amend = (page, url, changes) =>
+  page.route(url, async (route) => {
+    const body = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...body, ...changes(body) } });
+  });
 
 // ---- Lists ----
 
 test('the home page shows the introduction and highlights until the list is filtered', async (t) => {
-  const page = await visit(t, '/', { before: (empty) => Promise.all([
-    amend(empty, '**/v1/shop', () => ({ introduction: { de: 'Willkommen', en: 'Welcome in' } })),
-    amend(empty, '**/v1/highlights?*', ({ new_books }) => ({ picks: new_books.slice(0, 2), bestsellers: [] })),
-    amend(empty, '**/v1/books?*', () => ({ counts: { language: [{ value: 'und', count: 9 }, { value: 'en', count: 5 }] } })),
-  ]) });
+  const page = await visit(t, '/', {
+    before: (empty) =>
+      Promise.all([
+        amend(empty, '**/v1/shop', () => ({ introduction: { de: 'Willkommen', en: 'Welcome in' } })),
+        amend(empty, '**/v1/highlights?*', ({ new_books }) => ({ picks: new_books.slice(0, 2), bestsellers: [] })),
+        amend(empty, '**/v1/books?*', () => ({
+          counts: {
+            language: [
+              { value: 'und', count: 9 },
+              { value: 'en', count: 5 },
+            ],
+          },
+        })),
+      ]),
+  });
   await page.getByText('Welcome in').waitFor();
   await region(page, 'Our picks').waitFor();
   assert.deepEqual(await page.locator('main section h2').allTextContents(), ['Our picks', 'New books', 'All books']);
@@ -35,7 +46,10 @@ test('the home page shows the introduction and highlights until the list is filt
 
 test('the sort order, the loaded pages and the scroll position survive a reload', async (t) => {
   const page = await visit(t);
-  await Promise.all([page.waitForResponse(/v1\/books\?sort=-price/), page.getByLabel('Sort by').selectOption('Highest price')]);
+  await Promise.all([
+    page.waitForResponse(/v1\/books\?sort=-price/),
+    page.getByLabel('Sort by').selectOption('Highest price'),
+  ]);
   await page.getByRole('button', { name: 'Show more' }).click();
   const book = books(page).nth(40);
   await book.scrollIntoViewIfNeeded();
@@ -44,7 +58,7 @@ test('the sort order, the loaded pages and the scroll position survive a reload'
   await page.route('**/v1/highlights?*', (route) => book.waitFor().then(() => route.continue()));
   await page.reload();
   await region(page, 'New books').waitFor();
-  await eventually(page, async () => Math.abs(await page.evaluate(() => scrollY) - offset) < 5);
+  await eventually(page, async () => Math.abs((await page.evaluate(() => scrollY)) - offset) < 5);
   assert.equal(await textOf(book), text);
   assert.equal(await page.getByLabel('Sort by').inputValue(), '-price');
 });
@@ -52,7 +66,7 @@ test('the sort order, the loaded pages and the scroll position survive a reload'
 test('related books are listed apart from the matches and are not counted', async (t) => {
   const page = await visit(t, '/?q=ursula+le+guin');
   await region(page, 'Related books').waitFor();
-  const matches = await books(page).count() - await region(page, 'Related books').locator('.book').count();
+  const matches = (await books(page).count()) - (await region(page, 'Related books').locator('.book').count());
   assert.equal(await textOf(page.locator('.search [role=status]')), `${matches} books`);
   await checkLayout(page, 'related');
 });
@@ -60,9 +74,21 @@ test('related books are listed apart from the matches and are not counted', asyn
 test('the offers of a work share a tile and link to each other, without sold copies', async (t) => {
   const page = await visit(t, '/help');
   const author = `Quokka ${Date.now()}`;
-  const offers = [['new', 2000, 5], ['good', 800, 1], ['good', 900, 1], ['good', 100, 0]];
+  const offers = [
+    ['new', 2000, 5],
+    ['good', 800, 1],
+    ['good', 900, 1],
+    ['good', 100, 0],
+  ];
   for (const [condition, minor, stock] of offers) {
-    await adminApi(page, 'POST', 'books', { id: `work-${minor}-${Date.now()}`, title: `Tales of ${author}`, authors: [author], condition, price: euros(minor), stock });
+    await adminApi(page, 'POST', 'books', {
+      id: `work-${minor}-${Date.now()}`,
+      title: `Tales of ${author}`,
+      authors: [author],
+      condition,
+      price: euros(minor),
+      stock,
+    });
   }
   await page.goto(`/?${new URLSearchParams({ author })}`);
   await books(page).getByText('2 used from €8.00').waitFor();
@@ -75,8 +101,13 @@ test('the offers of a work share a tile and link to each other, without sold cop
 // ---- Book page ----
 
 test('a book page states the edition, the pages and the delivery to a served country', async (t) => {
-  const page = await visit(t, '/books/bk_0267', { before: (empty) => amend(empty, '**/v1/books/bk_0267', () => ({ edition: 'Second', page_count: 304 })) });
-  assert.match(await textOf(region(page, 'Delivery to Ireland')), /Standard 3 to 7 working days · free from €50.00 €4.90/);
+  const page = await visit(t, '/books/bk_0267', {
+    before: (empty) => amend(empty, '**/v1/books/bk_0267', () => ({ edition: 'Second', page_count: 304 })),
+  });
+  assert.match(
+    await textOf(region(page, 'Delivery to Ireland')),
+    /Standard 3 to 7 working days · free from €50.00 €4.90/,
+  );
   assert.match(await textOf(page.locator('.facts')), /Edition Second Pages 304/);
   await amend(page, '**/v1/shop', () => ({ countries: ['AT', 'DE'] }));
   await page.reload();
@@ -121,7 +152,8 @@ test('a suggestion in the cart is added with one click', async (t) => {
 });
 
 test('a purchase needs no optional request, and its confirmation offers the suggestions of the order', async (t) => {
-  const before = (empty) => empty.route(/\/(suggestions|similar|highlights|delivery)\?/, (route) => route.fulfill({ status: 503, json: {} }));
+  const before = (empty) =>
+    empty.route(/\/(suggestions|similar|highlights|delivery)\?/, (route) => route.fulfill({ status: 503, json: {} }));
   const page = await toCheckout(t, { titles: ['The Dispossessed'], options: { before } });
   await buy(page).click();
   await hasHeading(page, /^Paid/);
@@ -133,7 +165,9 @@ test('a purchase needs no optional request, and its confirmation offers the sugg
 
 test('a route handler that outlives its test does not fail the file', async (t) => {
   let onFetched;
-  const fetched = new Promise((resolve) => { onFetched = resolve; });
+  const fetched = new Promise((resolve) => {
+    onFetched = resolve;
+  });
   const page = await visit(t, '/help');
   await page.route('**/v1/shop', async (route) => {
     const response = await route.fetch();
@@ -142,6 +176,8 @@ test('a route handler that outlives its test does not fail the file', async (t) 
     await closed;
     await response.json();
   });
-  await page.evaluate(() => { fetch('/v1/shop').catch(() => {}); });
+  await page.evaluate(() => {
+    fetch('/v1/shop').catch(() => {});
+  });
   await fetched;
 });

@@ -6,7 +6,14 @@ import type { Schema } from '../shared/schema';
 
 // An error response. `code` is its problem code, and `errors` are the invalid fields.
 export class ApiError extends Error {
-  constructor(readonly status: number, readonly code: string, detail: string, readonly errors: Schema<'FieldError'>[] = []) { super(detail); }
+  constructor(
+    readonly status: number,
+    readonly code: string,
+    detail: string,
+    readonly errors: Schema<'FieldError'>[] = [],
+  ) {
+    super(detail);
+  }
 }
 
 // Input that the console rejects without sending it.
@@ -16,26 +23,47 @@ const TIMEOUT_MS = 15_000;
 
 // Sends a request and returns the successful response. Throws ApiError on an error response, and
 // fetch's own error on a network failure or timeout. A 401 also calls the onSignedOut() handler.
-export async function fetchResponse(path: string, { headers, ...rest }: RequestInit = {}, timeoutMs = TIMEOUT_MS): Promise<Response> {
-  const response = await fetch(withBase(path), { ...rest, headers: { 'Bookstore-Console': '1', ...headers }, signal: AbortSignal.timeout(timeoutMs) });
+export async function fetchResponse(
+  path: string,
+  { headers, ...rest }: RequestInit = {},
+  timeoutMs = TIMEOUT_MS,
+): Promise<Response> {
+  const response = await fetch(withBase(path), {
+    ...rest,
+    headers: { 'Bookstore-Console': '1', ...headers },
+    signal: AbortSignal.timeout(timeoutMs),
+  });
   if (response.ok) return response;
   const body: Schema<'Problem'> | null = await response.json().catch(() => null);
   if (response.status === 401) signedOutHandler();
-  throw new ApiError(response.status, body?.code ?? 'unknown', body?.errors?.[0]?.detail || body?.detail || body?.title || `The server returned HTTP ${response.status}.`, body?.errors);
+  throw new ApiError(
+    response.status,
+    body?.code ?? 'unknown',
+    body?.errors?.[0]?.detail || body?.detail || body?.title || `The server returned HTTP ${response.status}.`,
+    body?.errors,
+  );
 }
 
 // Like fetchResponse(), but returns the status and the parsed body (null if it has none).
-export async function fetchWithStatus<T>(path: string, request?: RequestInit, timeoutMs?: number): Promise<{ status: number; body: T }> {
+export async function fetchWithStatus<T>(
+  path: string,
+  request?: RequestInit,
+  timeoutMs?: number,
+): Promise<{ status: number; body: T }> {
   const response = await fetchResponse(path, request, timeoutMs);
   return { status: response.status, body: await response.json().catch(() => null) };
 }
 
 // Like fetchWithStatus(), but returns only the body.
-export const fetchJson = async <T>(path: string, request?: RequestInit, timeoutMs?: number) => (await fetchWithStatus<T>(path, request, timeoutMs)).body;
+export const fetchJson = async <T>(path: string, request?: RequestInit, timeoutMs?: number) =>
+  (await fetchWithStatus<T>(path, request, timeoutMs)).body;
 
 // Returns the text to show for a failed request. Without a response, the request may or may not
 // have taken effect.
-export const errorMessage = (error: unknown) => (error instanceof ApiError || error instanceof InputError ? error.message : 'No response. Check the current state before you retry.');
+export const errorMessage = (error: unknown) =>
+  error instanceof ApiError || error instanceof InputError
+    ? error.message
+    : 'No response. Check the current state before you retry.';
 
 // ---- Session ----
 
@@ -46,11 +74,17 @@ export type Token = Schema<'OperatorToken'>;
 export const renewSession = () => fetchJson<Token>(SESSION);
 // Leads to the sign-in page if the session has ended. Does not restart the idle timeout.
 export const checkSession = () => fetchJson('/admin/v1/policy');
-export const signIn = (token: string) => fetchJson<null>(SESSION, { method: 'POST', headers: { Authorization: `Bearer ${token}` } }).then(renewSession);
-export const signOut = () => fetchJson<null>(SESSION, { method: 'DELETE' }).catch((error) => {
-  // 401: the session had already expired.
-  if (!(error instanceof ApiError && error.status === 401)) throw error;
-}).then(() => signedOutHandler());
+export const signIn = (token: string) =>
+  fetchJson<null>(SESSION, { method: 'POST', headers: { Authorization: `Bearer ${token}` } }).then(renewSession);
+export const signOut = () =>
+  fetchJson<null>(SESSION, { method: 'DELETE' })
+    .catch((error) => {
+      // 401: the session had already expired.
+      if (!(error instanceof ApiError && error.status === 401)) throw error;
+    })
+    .then(() => signedOutHandler());
 
 let signedOutHandler = () => {};
-export const onSignedOut = (handler: () => void) => { signedOutHandler = handler; };
+export const onSignedOut = (handler: () => void) => {
+  signedOutHandler = handler;
+};

@@ -11,35 +11,78 @@ const ICONS = {
   unknown: 'M5 1h6v2H5ZM13 5h2v6h-2ZM5 13h6v2H5ZM1 5h2v6H1Z',
 };
 export const StatusIcon = ({ kind }: { kind: keyof typeof ICONS }) => (
-  <svg className={`sign ${kind}`} viewBox="0 0 16 16" aria-hidden><path d={ICONS[kind]} fillRule="evenodd" /></svg>
+  <svg className={`sign ${kind}`} viewBox="0 0 16 16" aria-hidden>
+    <path d={ICONS[kind]} fillRule="evenodd" />
+  </svg>
 );
 
 // Marks a record whose stored data cannot be read. `damage` is the API's description of the fault.
-export const DamageMark = ({ damage }: { damage?: string | null }) => (damage ? <strong title={damage}> (damaged)</strong> : null);
+export const DamageMark = ({ damage }: { damage?: string | null }) =>
+  damage ? <strong title={damage}> (damaged)</strong> : null;
 
 // Renders a message with `backticked` commands as code and without line breaks inside names such as
 // executor-2.
-export const RichText = ({ children }: { children: string }): ReactNode => <>{children.split(/(`[^`]+`|[a-z]+-\d+)/).map((part, i) => {
-  if (i % 2 === 0) return part;
-  return part.startsWith('`') ? <code key={i}>{part.slice(1, -1)}</code> : <span key={i} className="nowrap">{part}</span>;
-})}</>;
+export const RichText = ({ children }: { children: string }): ReactNode => (
+  <>
+    {children.split(/(`[^`]+`|[a-z]+-\d+)/).map((part, i) => {
+      if (i % 2 === 0) return part;
+      return part.startsWith('`') ? (
+        <code key={i}>{part.slice(1, -1)}</code>
+      ) : (
+        <span key={i} className="nowrap">
+          {part}
+        </span>
+      );
+    })}
+  </>
+);
 
-interface RadioGroupProps { name: string; showLegend?: boolean; options: Record<string, string>; selected: string; select: (option: string) => void }
+interface RadioGroupProps {
+  name: string;
+  showLegend?: boolean;
+  options: Record<string, string>;
+  selected: string;
+  select: (option: string) => void;
+}
 
 // A group of radio buttons. `name` is its legend, which is visually hidden unless `showLegend` is
 // set.
 export const RadioGroup = ({ name, showLegend, options, selected, select }: RadioGroupProps) => (
   <fieldset className="choice">
     <legend className={showLegend ? '' : 'visually-hidden'}>{name}</legend>
-    <div>{Object.entries(options).map(([value, text]) => (
-      <label key={value}><input type="radio" name={name} checked={value === selected} onChange={() => select(value)} />{text}</label>
-    ))}</div>
+    <div>
+      {Object.entries(options).map(([value, text]) => (
+        <label key={value}>
+          <input type="radio" name={name} checked={value === selected} onChange={() => select(value)} />
+          {text}
+        </label>
+      ))}
+    </div>
   </fieldset>
 );
 
-export const Checkbox = ({ checked, onChange, children }: { checked: boolean; onChange: (checked: boolean) => void; children: ReactNode }) => (
-  <label className="tick"><input type="checkbox" checked={checked} onChange={({ target }) => onChange(target.checked)} />{children}</label>
+export const Checkbox = ({
+  checked,
+  onChange,
+  children,
+}: {
+  checked: boolean;
+  onChange: (checked: boolean) => void;
+  children: ReactNode;
+}) => (
+  <label className="tick">
+    <input type="checkbox" checked={checked} onChange={({ target }) => onChange(target.checked)} />
+    {children}
+  </label>
 );
 
 // Shows why data could not be loaded. Renders nothing if `error` is empty.
-export const LoadError = ({ error, retry }: { error: string; retry: () => void }) => error && <p role="alert">{error} <button className="button text" onClick={retry}>Retry</button></p>;
+export const LoadError = ({ error, retry }: { error: string; retry: () => void }) =>
+  error && (
+    <p role="alert">
+      {error}{' '}
+      <button className="button text" onClick={retry}>
+        Retry
+      </button>
+    </p>
+  );

@@ -6,7 +6,8 @@ const counts = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 
 function timeFormat(options: Intl.DateTimeFormatOptions) {
   const byZone: Record<string, Intl.DateTimeFormat> = {};
-  return (at: number | string) => (byZone[TIME_ZONE] ??= new Intl.DateTimeFormat('en-GB', { ...options, timeZone: TIME_ZONE })).format(new Date(at));
+  return (at: number | string) =>
+    (byZone[TIME_ZONE] ??= new Intl.DateTimeFormat('en-GB', { ...options, timeZone: TIME_ZONE })).format(new Date(at));
 }
 
 export const count = (n: number) => counts.format(n);

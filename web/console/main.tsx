@@ -28,7 +28,12 @@ import { SHOP_NAME } from '../shared/site';
 import type { Schema } from '../shared/schema';
 import { setTimeZone } from '../shared/time_zone';
 
-interface Page { href: string; section: string; name?: string; View: ComponentType }
+interface Page {
+  href: string;
+  section: string;
+  name?: string;
+  View: ComponentType;
+}
 
 // A section's link leads to its first page. The pages with a `name` form its second row of links.
 const PAGES: Page[] = [
@@ -63,24 +68,44 @@ function Content({ path }: { path: string }) {
   if (timeZone) setTimeZone(timeZone);
   const View = pageAt(path)?.View;
   const id = path.split('/')[3];
-  if (!View) return <main id="main" tabIndex={-1}><h1>Page not found</h1></main>;
+  if (!View)
+    return (
+      <main id="main" tabIndex={-1}>
+        <h1>Page not found</h1>
+      </main>
+    );
   return View === Orders && id ? <OrderPage key={id} id={decodeURIComponent(id)} /> : <View />;
 }
 
 function SectionLinks({ current }: { current: Page }) {
   const faultsEnabled = useResource('/admin/v1/faults', { enabled: current.section === 'System' }).data !== undefined;
-  const pages = PAGES.filter(({ section, View }) => section === current.section && (faultsEnabled || View !== FaultInjectionPage));
+  const pages = PAGES.filter(
+    ({ section, View }) => section === current.section && (faultsEnabled || View !== FaultInjectionPage),
+  );
   return (
-    <nav className="section-links" aria-label={current.section}><ul>{pages.map(({ href, name }) => (
-      <li key={href}><Link href={href} aria-current={href === current.href ? 'page' : undefined}>{name}</Link></li>
-    ))}</ul></nav>
+    <nav className="section-links" aria-label={current.section}>
+      <ul>
+        {pages.map(({ href, name }) => (
+          <li key={href}>
+            <Link href={href} aria-current={href === current.href ? 'page' : undefined}>
+              {name}
+            </Link>
+          </li>
+        ))}
+      </ul>
+    </nav>
   );
 }
 
 const Account = () => (
   <div className="account">
-    <span><span className="visually-hidden">Signed in as </span>{useToken().name}</span>
-    <button className="button text" onClick={() => signOut().catch(() => location.reload())}>Sign out</button>
+    <span>
+      <span className="visually-hidden">Signed in as </span>
+      {useToken().name}
+    </span>
+    <button className="button text" onClick={() => signOut().catch(() => location.reload())}>
+      Sign out
+    </button>
   </div>
 );
 
@@ -91,18 +116,47 @@ function Header({ path }: { path: string }) {
   const { needs_attention, in_review } = state.seconds.at(-1)?.waiting ?? {};
   const waiting = (needs_attention?.orders ?? 0) + (in_review?.orders ?? 0);
   const current = pageAt(path);
-  useEffect(() => { document.title = level === 'ok' ? TITLE : `${headline} – ${TITLE}`; }, [level, headline]);
+  useEffect(() => {
+    document.title = level === 'ok' ? TITLE : `${headline} – ${TITLE}`;
+  }, [level, headline]);
   return (
     <header id="top">
-      <a className="skip" href="#main" onClick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>Skip to content</a>
-      <Link className="home" href="/console">{SHOP_NAME}</Link>
-      <nav aria-label="Console"><ul>{SECTIONS.map(({ href, section }) => (
-        <li key={href}><Link href={href} aria-current={section === current?.section || undefined}>{section}{section === 'Orders' && waiting > 0 && <span className="count"> {waiting}</span>}</Link></li>
-      ))}</ul></nav>
-      {path !== '/console/system' && <Link className="health-link" href="/console/system"><StatusIcon kind={level} />{headline}</Link>}
+      <a
+        className="skip"
+        href="#main"
+        onClick={(event) => {
+          event.preventDefault();
+          document.getElementById('main')?.focus();
+        }}
+      >
+        Skip to content
+      </a>
+      <Link className="home" href="/console">
+        {SHOP_NAME}
+      </Link>
+      <nav aria-label="Console">
+        <ul>
+          {SECTIONS.map(({ href, section }) => (
+            <li key={href}>
+              <Link href={href} aria-current={section === current?.section || undefined}>
+                {section}
+                {section === 'Orders' && waiting > 0 && <span className="count"> {waiting}</span>}
+              </Link>
+            </li>
+          ))}
+        </ul>
+      </nav>
+      {path !== '/console/system' && (
+        <Link className="health-link" href="/console/system">
+          <StatusIcon kind={level} />
+          {headline}
+        </Link>
+      )}
       <Account />
       {current?.name && <SectionLinks current={current} />}
-      <span className="visually-hidden" role="status">{headline}. {issue}</span>
+      <span className="visually-hidden" role="status">
+        {headline}. {issue}
+      </span>
     </header>
   );
 }
@@ -114,10 +168,11 @@ function Console() {
   const retryTimer = useRef(0);
   useEffect(() => {
     onSignedOut(() => setToken(null));
-    const loadToken = () => renewSession().then(setToken, (error) => {
-      if (error instanceof ApiError && error.status < 500) return setToken(null);
-      retryTimer.current = window.setTimeout(loadToken, 2000);  // The server is unavailable; retry.
-    });
+    const loadToken = () =>
+      renewSession().then(setToken, (error) => {
+        if (error instanceof ApiError && error.status < 500) return setToken(null);
+        retryTimer.current = window.setTimeout(loadToken, 2000); // The server is unavailable; retry.
+      });
     loadToken();
     return () => clearTimeout(retryTimer.current);
   }, []);
@@ -125,12 +180,28 @@ function Console() {
   if (token === undefined) return <main id="main" aria-busy />;
   if (!token) return <SignIn done={setToken} />;
   return (
-    <TokenProvider value={token}>{token.scopes.includes('read')
-      ? <RouteProvider value={route}><Header path={route.path} /><Content path={route.path} /></RouteProvider>
-      : <main id="main" className="sign-in"><h1>Admin console</h1><NeedsScope scope="read" task="The console">{null}</NeedsScope><Account /></main>}
+    <TokenProvider value={token}>
+      {token.scopes.includes('read') ? (
+        <RouteProvider value={route}>
+          <Header path={route.path} />
+          <Content path={route.path} />
+        </RouteProvider>
+      ) : (
+        <main id="main" className="sign-in">
+          <h1>Admin console</h1>
+          <NeedsScope scope="read" task="The console">
+            {null}
+          </NeedsScope>
+          <Account />
+        </main>
+      )}
     </TokenProvider>
   );
 }
 
 tolerateTranslation();
-createRoot(document.getElementById('console')!).render(<QueryClientProvider client={queryClient}><Console /></QueryClientProvider>);
+createRoot(document.getElementById('console')!).render(
+  <QueryClientProvider client={queryClient}>
+    <Console />
+  </QueryClientProvider>,
+);

@@ -12,7 +12,12 @@ export function useOutcome(reload: () => unknown) {
     await reload();
     setOutcome({ text: next, failed: nextFailed });
   };
-  const report: ReportOutcome = (...result) => announce(...result).then(() => element.current?.focus({ preventScroll: true }));
-  const outcome = <div ref={element} className="last-change" role="status" tabIndex={-1}>{text && <p className={failed ? 'notice bad' : 'notice good'}>{text}</p>}</div>;
+  const report: ReportOutcome = (...result) =>
+    announce(...result).then(() => element.current?.focus({ preventScroll: true }));
+  const outcome = (
+    <div ref={element} className="last-change" role="status" tabIndex={-1}>
+      {text && <p className={failed ? 'notice bad' : 'notice good'}>{text}</p>}
+    </div>
+  );
   return { report, announce, outcome };
 }

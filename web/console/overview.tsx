@@ -19,10 +19,20 @@ const REFRESH_MS = 60_000;
 function SystemProblem() {
   const { state, now } = useFeed();
   const { level, headline, issue } = summarizeHealth(state, now);
-  return state.cluster && level !== 'ok' && (
-    <p className={level === 'bad' ? 'notice bad' : 'notice wait'}>
-      <StatusIcon kind={level} /><b>{headline}.</b> {issue && <><RichText>{issue}</RichText>. </>}<Link href="/console/system">See what to do</Link>
-    </p>
+  return (
+    state.cluster &&
+    level !== 'ok' && (
+      <p className={level === 'bad' ? 'notice bad' : 'notice wait'}>
+        <StatusIcon kind={level} />
+        <b>{headline}.</b>{' '}
+        {issue && (
+          <>
+            <RichText>{issue}</RichText>.{' '}
+          </>
+        )}
+        <Link href="/console/system">See what to do</Link>
+      </p>
+    )
   );
 }
 
@@ -32,7 +42,14 @@ function Figure({ name, currency, days }: { name: string; currency: string; days
   return (
     <div>
       <dt>{name}</dt>
-      <dd><b>{money({ currency, minor: sum((day) => day.total.minor) })}</b> {plural(sum((day) => day.orders), 'order')}{refunds > 0 && `, ${plural(refunds, 'refund')}`}</dd>
+      <dd>
+        <b>{money({ currency, minor: sum((day) => day.total.minor) })}</b>{' '}
+        {plural(
+          sum((day) => day.orders),
+          'order',
+        )}
+        {refunds > 0 && `, ${plural(refunds, 'refund')}`}
+      </dd>
     </div>
   );
 }
@@ -42,7 +59,9 @@ function Sales({ today, days }: Summary) {
   return (
     <section aria-labelledby="sales-title">
       <h2 id="sales-title">Sales</h2>
-      <p className="soft">{days.length > 0 ? 'Including tax and delivery, less refunds.' : 'Nothing has been sold this month.'}</p>
+      <p className="soft">
+        {days.length > 0 ? 'Including tax and delivery, less refunds.' : 'Nothing has been sold this month.'}
+      </p>
       {currencies.map((currency) => {
         const own = days.filter(({ total }) => total.currency === currency);
         return (
@@ -63,16 +82,34 @@ const Books = ({ name, books, children }: { name: string; books: Schema<'SoldBoo
   <section aria-label={name}>
     <h2>{name}</h2>
     <p className="soft">{children}</p>
-    {books.length === 0 ? <p>None.</p> : (
+    {books.length === 0 ? (
+      <p>None.</p>
+    ) : (
       <table>
-        <thead><tr><th scope="col">Book</th><th scope="col" className="number">Sold</th><th scope="col" className="number">Available</th></tr></thead>
-        <tbody>{books.map(({ book_id, title, copies, available }) => (
-          <tr key={book_id}>
-            <td className="wrap"><Link href={`/console/catalogue?q=${encodeURIComponent(book_id)}`}><bdi>{title}</bdi></Link></td>
-            <td className="number">{count(copies)}</td>
-            <td className="number">{count(available)}</td>
+        <thead>
+          <tr>
+            <th scope="col">Book</th>
+            <th scope="col" className="number">
+              Sold
+            </th>
+            <th scope="col" className="number">
+              Available
+            </th>
           </tr>
-        ))}</tbody>
+        </thead>
+        <tbody>
+          {books.map(({ book_id, title, copies, available }) => (
+            <tr key={book_id}>
+              <td className="wrap">
+                <Link href={`/console/catalogue?q=${encodeURIComponent(book_id)}`}>
+                  <bdi>{title}</bdi>
+                </Link>
+              </td>
+              <td className="number">{count(copies)}</td>
+              <td className="number">{count(available)}</td>
+            </tr>
+          ))}
+        </tbody>
       </table>
     )}
   </section>
@@ -86,15 +123,20 @@ export function Overview() {
       <SystemProblem />
       <Tasks />
       <LoadError error={error} retry={reload} />
-      {summary && <>
-        <Sales {...summary} />
-        <div className="rankings">
-          <Books name="Bestsellers" books={summary.bestsellers}>Of the last 30 days.</Books>
-          <Books name="Low stock" books={summary.low_stock}>
-            Recently sold, with three copies or fewer left. <Link href="/console/catalogue?stock=low&condition=new">All low stock</Link>
-          </Books>
-        </div>
-      </>}
+      {summary && (
+        <>
+          <Sales {...summary} />
+          <div className="rankings">
+            <Books name="Bestsellers" books={summary.bestsellers}>
+              Of the last 30 days.
+            </Books>
+            <Books name="Low stock" books={summary.low_stock}>
+              Recently sold, with three copies or fewer left.{' '}
+              <Link href="/console/catalogue?stock=low&condition=new">All low stock</Link>
+            </Books>
+          </div>
+        </>
+      )}
     </main>
   );
 }

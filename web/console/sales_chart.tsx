@@ -6,13 +6,19 @@ import type { Schema } from '../shared/schema';
 
 Chart.register(BarController, BarElement, CategoryScale, LinearScale, Tooltip);
 
-interface SalesChartProps { today: string; currency: string; days: Schema<'SalesDay'>[] }
+interface SalesChartProps {
+  today: string;
+  currency: string;
+  days: Schema<'SalesDay'>[];
+}
 
 const dayAndMonth = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
 
 function daysOfMonth(today: string) {
   const [year, month] = today.split('-').map(Number);
-  return Array.from({ length: new Date(Date.UTC(year, month, 0)).getUTCDate() }, (_, i) => dayAndMonth.format(Date.UTC(year, month - 1, i + 1)));
+  return Array.from({ length: new Date(Date.UTC(year, month, 0)).getUTCDate() }, (_, i) =>
+    dayAndMonth.format(Date.UTC(year, month - 1, i + 1)),
+  );
 }
 
 function drawChart(canvas: HTMLCanvasElement, { today, currency, days }: SalesChartProps) {
@@ -22,7 +28,15 @@ function drawChart(canvas: HTMLCanvasElement, { today, currency, days }: SalesCh
   const ticks = { color: token('--soft'), font: { family: token('--sans')() } };
   return new Chart(canvas, {
     type: 'bar',
-    data: { labels, datasets: [{ data: labels.map((_, i) => days.find(({ day }) => day === i + 1)?.total.minor ?? 0), backgroundColor: token('--ink') }] },
+    data: {
+      labels,
+      datasets: [
+        {
+          data: labels.map((_, i) => days.find(({ day }) => day === i + 1)?.total.minor ?? 0),
+          backgroundColor: token('--ink'),
+        },
+      ],
+    },
     options: {
       animation: false,
       locale: 'en',
@@ -30,9 +44,19 @@ function drawChart(canvas: HTMLCanvasElement, { today, currency, days }: SalesCh
       interaction: { mode: 'index', intersect: false },
       scales: {
         x: { grid: { display: false }, ticks: { ...ticks, maxRotation: 0, autoSkipPadding: 16 } },
-        y: { grid: { color: token('--line') }, ticks: { ...ticks, precision: 0, maxTicksLimit: 6, callback: (minor) => shortMoney({ currency, minor: Number(minor) }) } },
+        y: {
+          grid: { color: token('--line') },
+          ticks: {
+            ...ticks,
+            precision: 0,
+            maxTicksLimit: 6,
+            callback: (minor) => shortMoney({ currency, minor: Number(minor) }),
+          },
+        },
       },
-      plugins: { tooltip: { displayColors: false, callbacks: { label: ({ raw }) => money({ currency, minor: Number(raw) }) } } },
+      plugins: {
+        tooltip: { displayColors: false, callbacks: { label: ({ raw }) => money({ currency, minor: Number(raw) }) } },
+      },
     },
   });
 }
@@ -45,7 +69,14 @@ export function SalesChart(props: SalesChartProps) {
     const chart = drawChart(canvas.current!, props);
     const scheme = matchMedia('(prefers-color-scheme: dark)');
     scheme.onchange = () => chart.update();
-    return () => { scheme.onchange = null; chart.destroy(); };
+    return () => {
+      scheme.onchange = null;
+      chart.destroy();
+    };
   }, [description]);
-  return <div className="sales-chart"><canvas ref={canvas} role="img" aria-label={description} /></div>;
+  return (
+    <div className="sales-chart">
+      <canvas ref={canvas} role="img" aria-label={description} />
+    </div>
+  );
 }

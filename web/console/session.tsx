@@ -10,7 +10,13 @@ export const useHasScope = (scope: Scope) => useToken().scopes.includes(scope);
 // Renders `children` if the token has `scope`, and otherwise says that `task` needs it.
 export function NeedsScope({ scope, task, children }: { scope: Scope; task: string; children: ReactNode }) {
   const { name, scopes } = useToken();
-  return scopes.includes(scope) ? <>{children}</> : <p className="soft">{task} needs the scope <code>{scope}</code>, which the token <code>{name}</code> does not have.</p>;
+  return scopes.includes(scope) ? (
+    <>{children}</>
+  ) : (
+    <p className="soft">
+      {task} needs the scope <code>{scope}</code>, which the token <code>{name}</code> does not have.
+    </p>
+  );
 }
 
 const RENEW_MS = 60_000;
@@ -20,13 +26,19 @@ const RENEW_MS = 60_000;
 export function useSessionRenewal(unattended: boolean) {
   useEffect(() => {
     let active = false;
-    const onInput = () => { active = true; };
+    const onInput = () => {
+      active = true;
+    };
     const listeners = new AbortController();
-    for (const type of ['pointerdown', 'keydown', 'wheel']) addEventListener(type, onInput, { passive: true, signal: listeners.signal });
+    for (const type of ['pointerdown', 'keydown', 'wheel'])
+      addEventListener(type, onInput, { passive: true, signal: listeners.signal });
     const timer = setInterval(() => {
       if (active || unattended) renewSession().catch(() => {});
       active = false;
     }, RENEW_MS);
-    return () => { listeners.abort(); clearInterval(timer); };
+    return () => {
+      listeners.abort();
+      clearInterval(timer);
+    };
   }, [unattended]);
 }

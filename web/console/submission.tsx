@@ -5,10 +5,14 @@ import type { ReportOutcome } from './outcome';
 
 // Messages by the JSON Pointer of the field in the request.
 export type FieldErrors = Record<string, string>;
-interface Failure { errors: FieldErrors; message?: string }
+interface Failure {
+  errors: FieldErrors;
+  message?: string;
+}
 
 const NO_RESPONSE = 'It is not known whether this was saved. Send it again: it is recorded only once.';
-const STALE = 'This request was not saved, because the order has changed in the meantime. The page now shows its current state.';
+const STALE =
+  'This request was not saved, because the order has changed in the meantime. The page now shows its current state.';
 
 // crypto.randomUUID is available only on https and localhost.
 const newKey = () => crypto.getRandomValues(new BigUint64Array(2)).join('-').padStart(16, '0');
@@ -21,7 +25,10 @@ export function useSubmission(report: ReportOutcome, staleText = STALE) {
   const [busy, setBusy] = useState(false);
   const unresolved = useRef<{ key: string; request: string; version?: number }>();
   const reject = (errors: FieldErrors, message?: string) => setFailure({ errors, message });
-  const submit = async <T,>(path: string, fields: { version?: number; [name: string]: unknown }): Promise<T | undefined> => {
+  const submit = async <T,>(
+    path: string,
+    fields: { version?: number; [name: string]: unknown },
+  ): Promise<T | undefined> => {
     if (busy) return;
     const version = unresolved.current?.version ?? fields.version;
     const body = JSON.stringify({ ...fields, version });
@@ -29,7 +36,11 @@ export function useSubmission(report: ReportOutcome, staleText = STALE) {
     setBusy(true);
     reject({});
     try {
-      const response = await fetchJson<T | null>(path, { method: 'POST', headers: { 'Content-Type': 'application/json', 'Idempotency-Key': key }, body });
+      const response = await fetchJson<T | null>(path, {
+        method: 'POST',
+        headers: { 'Content-Type': 'application/json', 'Idempotency-Key': key },
+        body,
+      });
       if (response === null) throw new Error('incomplete response');
       if (!fields.preview) unresolved.current = undefined;
       return response;
@@ -41,7 +52,10 @@ export function useSubmission(report: ReportOutcome, staleText = STALE) {
         unresolved.current = undefined;
         report(staleText, true);
       } else {
-        reject(Object.fromEntries(error.errors.map(({ pointer, detail = 'Is not valid.' }) => [pointer, detail])), error.message);
+        reject(
+          Object.fromEntries(error.errors.map(({ pointer, detail = 'Is not valid.' }) => [pointer, detail])),
+          error.message,
+        );
       }
     } finally {
       setBusy(false);
@@ -50,7 +64,13 @@ export function useSubmission(report: ReportOutcome, staleText = STALE) {
   return { submit, reject, failure, busy };
 }
 
-interface SubmissionFormProps { name: string; failure: Failure; onSubmit: () => void; children: ReactNode; buttons: ReactNode }
+interface SubmissionFormProps {
+  name: string;
+  failure: Failure;
+  onSubmit: () => void;
+  children: ReactNode;
+  buttons: ReactNode;
+}
 
 // A form that focuses its first empty field, and after a failure the first invalid one.
 export function SubmissionForm({ name, failure, onSubmit, children, buttons }: SubmissionFormProps) {
@@ -63,9 +83,21 @@ export function SubmissionForm({ name, failure, onSubmit, children, buttons }: S
     setMarked(Boolean(invalid));
   }, [failure]);
   return (
-    <form ref={form} className="submission" aria-label={name} onSubmit={(event: FormEvent) => { event.preventDefault(); onSubmit(); }}>
+    <form
+      ref={form}
+      className="submission"
+      aria-label={name}
+      onSubmit={(event: FormEvent) => {
+        event.preventDefault();
+        onSubmit();
+      }}
+    >
       {children}
-      {(marked || failure.message) && <p className="notice bad" role="alert">{marked ? 'Nothing was saved. Correct the marked fields.' : failure.message}</p>}
+      {(marked || failure.message) && (
+        <p className="notice bad" role="alert">
+          {marked ? 'Nothing was saved. Correct the marked fields.' : failure.message}
+        </p>
+      )}
       <div className="actions">{buttons}</div>
     </form>
   );

@@ -9,7 +9,7 @@ import { build } from 'esbuild';
 import { OPTIONS, WEB, withoutHash } from './options.js';
 
 const PAGES = join(WEB, '../build/web');
-const PART = `${PAGES}.part`;  // A failed build leaves the previous pages in place.
+const PART = `${PAGES}.part`; // A failed build leaves the previous pages in place.
 const TYPES = {
   '.css': 'text/css; charset=utf-8',
   '.html': 'text/html; charset=utf-8',
@@ -17,7 +17,7 @@ const TYPES = {
   '.svg': 'image/svg+xml',
   '.woff2': 'font/woff2',
 };
-const CACHE_IMMUTABLE = 'public, max-age=31536000, immutable';  // File names contain a content hash.
+const CACHE_IMMUTABLE = 'public, max-age=31536000, immutable'; // File names contain a content hash.
 const ASSETS = '{{base}}/assets/';
 const SERVER_MESSAGE = /^(static|binding|book|condition|legal|role|supplier_availability)\./;
 
@@ -42,8 +42,11 @@ function render(page, outputs) {
     if (!path) throw new Error(`${page} refers to {${name}}, which is not built`);
     return path;
   };
-  const preloads = (name) => outputs[find(name)].imports.filter(({ kind }) => kind === 'import-statement')
-    .map(({ path }) => `<link rel="modulepreload" href="${ASSETS}${basename(path)}">\n  `).join('');
+  const preloads = (name) =>
+    outputs[find(name)].imports
+      .filter(({ kind }) => kind === 'import-statement')
+      .map(({ path }) => `<link rel="modulepreload" href="${ASSETS}${basename(path)}">\n  `)
+      .join('');
   return read(page)
     .replace(/<script type="module" src="\{(.+?)\}">/g, (tag, name) => preloads(name) + tag)
     .replace(/\{([\w-]+\.\w+)\}/g, (_, name) => ASSETS + basename(find(name)));
@@ -52,17 +55,23 @@ function render(page, outputs) {
 // With `apiUrls`, the path gets a copy of the page that preloads these requests.
 function publishPage(path, page, html, apiUrls) {
   if (!apiUrls) return publish(path, page, html, 'no-cache');
-  const links = apiUrls.map((url) => `  <link rel="preload" href="{{base}}${url.replaceAll('&', '&amp;')}" as="fetch" crossorigin>\n`).join('');
+  const links = apiUrls
+    .map((url) => `  <link rel="preload" href="{{base}}${url.replaceAll('&', '&amp;')}" as="fetch" crossorigin>\n`)
+    .join('');
   return publish(path, page.replace('.html', '-preload.html'), html.replace('</head>', `${links}</head>`), 'no-cache');
 }
 
 // Returns the texts of the pages that the server renders, by language and key.
 function serverMessages() {
-  const files = readdirSync(join(WEB, 'shop/messages')).filter((file) => file.endsWith('.json')).sort();
-  return Object.fromEntries(files.map((file) => {
-    const texts = Object.entries(JSON.parse(read(`shop/messages/${file}`)));
-    return [basename(file, '.json'), Object.fromEntries(texts.filter(([key]) => SERVER_MESSAGE.test(key)))];
-  }));
+  const files = readdirSync(join(WEB, 'shop/messages'))
+    .filter((file) => file.endsWith('.json'))
+    .sort();
+  return Object.fromEntries(
+    files.map((file) => {
+      const texts = Object.entries(JSON.parse(read(`shop/messages/${file}`)));
+      return [basename(file, '.json'), Object.fromEntries(texts.filter(([key]) => SERVER_MESSAGE.test(key)))];
+    }),
+  );
 }
 
 // Copies the licences of the fonts and of every bundled package, so that they are installed with the pages.
@@ -78,14 +87,23 @@ function writeLicences(inputs) {
 async function main() {
   const names = '[name].[hash]';
   const { outputFiles, metafile } = await build({
-    ...OPTIONS, metafile: true, splitting: true, minify: true,
-    entryNames: names, chunkNames: names, assetNames: names,
+    ...OPTIONS,
+    metafile: true,
+    splitting: true,
+    minify: true,
+    entryNames: names,
+    chunkNames: names,
+    assetNames: names,
   });
   const { headers, pages, api_preloads: apiUrls } = JSON.parse(read('routes.json'));
   rmSync(PART, { recursive: true, force: true });
   const routes = [
-    ...Object.entries(pages).map(([path, page]) => publishPage(path, page, render(page, metafile.outputs), apiUrls[path])),
-    ...outputFiles.map(({ path, contents }) => publish(`/assets/${basename(path)}`, `assets/${basename(path)}`, contents, CACHE_IMMUTABLE)),
+    ...Object.entries(pages).map(([path, page]) =>
+      publishPage(path, page, render(page, metafile.outputs), apiUrls[path]),
+    ),
+    ...outputFiles.map(({ path, contents }) =>
+      publish(`/assets/${basename(path)}`, `assets/${basename(path)}`, contents, CACHE_IMMUTABLE),
+    ),
   ];
   writeLicences(metafile.inputs);
   write('routes.json', `${JSON.stringify({ headers, messages: serverMessages(), routes }, null, 1)}\n`);
@@ -95,6 +113,6 @@ async function main() {
 }
 
 main().catch((error) => {
-  if (!error.errors) console.error(error.message);  // esbuild has printed its own errors.
+  if (!error.errors) console.error(error.message); // esbuild has printed its own errors.
   process.exitCode = 1;
 });

@@ -10,7 +10,8 @@ const rename = (name) => `react${name[0].toUpperCase()}${name.slice(1)}`;
 export const reactDom = {
   name: 'react-dom',
   setup(build) {
-    build.onLoad({ filter: /node_modules[\\/]react-dom[\\/].*\.js$/ }, async ({ path }) => (
-      { contents: (await readFile(path, 'utf8')).replace(OPERATIONS, rename) }));
+    build.onLoad({ filter: /node_modules[\\/]react-dom[\\/].*\.js$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replace(OPERATIONS, rename),
+    }));
   },
 };

@@ -15,7 +15,10 @@ export const region = browserLocales.find((locale) => locale.region)?.region;
 // The regions of other languages are ignored, because many browsers append "en-US" to their list.
 export function likelyRegion(): string {
   const [first] = browserLocales;
-  return (browserLocales.find((locale) => locale.language === first.language && locale.region) ?? first?.maximize())?.region ?? '';
+  return (
+    (browserLocales.find((locale) => locale.language === first.language && locale.region) ?? first?.maximize())
+      ?.region ?? ''
+  );
 }
 
 function localeFor(language: string): string {

@@ -8,7 +8,7 @@ import { LOCALE } from './locale';
 // `minor` is an integer in the minor unit of the ISO 4217 currency.
 export type Money = Schema<'Money'>;
 
-export const decimalsOf = (currency: string) => DECIMALS[currency] ?? 2;  // the same default as base::format_money
+export const decimalsOf = (currency: string) => DECIMALS[currency] ?? 2; // the same default as base::format_money
 const major = ({ currency, minor }: Money) => minor / 10 ** decimalsOf(currency);
 
 const formats = new Map<string, Intl.NumberFormat>();
@@ -17,7 +17,16 @@ function format(amount: Money, decimals: number): string {
   const { currency } = amount;
   const key = `${LOCALE} ${currency} ${decimals}`;
   let cached = formats.get(key);
-  if (!cached) formats.set(key, cached = new Intl.NumberFormat(LOCALE, { style: 'currency', currency, minimumFractionDigits: decimals, maximumFractionDigits: decimals }));
+  if (!cached)
+    formats.set(
+      key,
+      (cached = new Intl.NumberFormat(LOCALE, {
+        style: 'currency',
+        currency,
+        minimumFractionDigits: decimals,
+        maximumFractionDigits: decimals,
+      })),
+    );
   return cached.format(major(amount));
 }
 

@@ -1,14 +1,30 @@
 // Client-side router on the History API, with scroll restoration. Used by the shop and the console.
-import { createContext, forwardRef, useContext, useEffect, useLayoutEffect, useState, type AnchorHTMLAttributes } from 'react';
+import {
+  createContext,
+  forwardRef,
+  useContext,
+  useEffect,
+  useLayoutEffect,
+  useState,
+  type AnchorHTMLAttributes,
+} from 'react';
 import { flushSync } from 'react-dom';
 import { restoreScroll, saveScroll } from './scroll';
 import { SHOP_NAME, withBase, withoutBase } from './site';
 
 // The current URL, without the shop's sub-path, like every URL that this file takes.
 // `visit` increases with every navigation that does not stay on the same page.
-export interface Route { path: string; query: URLSearchParams; visit: number }
+export interface Route {
+  path: string;
+  query: URLSearchParams;
+  visit: number;
+}
 
-const currentRoute = (visit: number): Route => ({ path: withoutBase(location.pathname), query: new URLSearchParams(location.search), visit });
+const currentRoute = (visit: number): Route => ({
+  path: withoutBase(location.pathname),
+  query: new URLSearchParams(location.search),
+  visit,
+});
 
 const Context = createContext<Route>(currentRoute(0));
 export const useRoute = () => useContext(Context);
@@ -29,7 +45,11 @@ function entryId(): number {
 // position and focus. `replace` replaces the current history entry.
 export function navigate(url: string, { same = false, replace = false } = {}) {
   saveScroll(entryId());
-  history[replace ? 'replaceState' : 'pushState'](replace && same ? { spot: entryId() } : newEntry(), '', withBase(url));
+  history[replace ? 'replaceState' : 'pushState'](
+    replace && same ? { spot: entryId() } : newEntry(),
+    '',
+    withBase(url),
+  );
   notify(same ? 'same' : 'new');
 }
 
@@ -39,8 +59,10 @@ export function navigateWithTransition(cover: Element | null | undefined, url: s
   const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)').matches;
   if (!cover || reducedMotion || !('startViewTransition' in document)) return navigate(url);
   cover.classList.add('taken');
-  const transition = (document as { startViewTransition: (change: () => void) => { ready: Promise<void> } }).startViewTransition(() => flushSync(() => navigate(url)));
-  transition.ready.catch(() => {});  // Rejects if a second click interrupts the transition.
+  const transition = (
+    document as { startViewTransition: (change: () => void) => { ready: Promise<void> } }
+  ).startViewTransition(() => flushSync(() => navigate(url)));
+  transition.ready.catch(() => {}); // Rejects if a second click interrupts the transition.
 }
 
 // Returns the current route and updates it on navigation. Call it once, in the root component.
@@ -66,7 +88,7 @@ export function useRouter(): Route {
     const { signal } = listeners;
     addEventListener('popstate', onPopState, { signal });
     addEventListener('pagehide', onLeave, { signal });
-    addEventListener('visibilitychange', onLeave, { signal });  // A hidden tab can be discarded without pagehide.
+    addEventListener('visibilitychange', onLeave, { signal }); // A hidden tab can be discarded without pagehide.
     return () => listeners.abort();
   }, []);
   // Scroll a new page to the top, and restore the previous position after Back or a reload.
@@ -78,21 +100,36 @@ export function useRouter(): Route {
 }
 
 type LinkProps = AnchorHTMLAttributes<HTMLAnchorElement> & {
-  href: string; same?: boolean; navigate?: (link: HTMLAnchorElement, url: string) => void;
+  href: string;
+  same?: boolean;
+  navigate?: (link: HTMLAnchorElement, url: string) => void;
 };
 
 // An anchor that navigates without a page load. Clicks with a modifier key keep their default
 // behaviour.
-export const Link = forwardRef<HTMLAnchorElement, LinkProps>(function Link({ href, same, navigate: customNavigate, onClick, ...rest }, ref) {
-  return <a ref={ref} href={withBase(href)} {...rest} onClick={(event) => {
-    onClick?.(event);
-    if (event.defaultPrevented || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
-    event.preventDefault();
-    if (customNavigate) customNavigate(event.currentTarget, href);
-    else navigate(href, { same });
-  }} />;
+export const Link = forwardRef<HTMLAnchorElement, LinkProps>(function Link(
+  { href, same, navigate: customNavigate, onClick, ...rest },
+  ref,
+) {
+  return (
+    <a
+      ref={ref}
+      href={withBase(href)}
+      {...rest}
+      onClick={(event) => {
+        onClick?.(event);
+        if (event.defaultPrevented || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey)
+          return;
+        event.preventDefault();
+        if (customNavigate) customNavigate(event.currentTarget, href);
+        else navigate(href, { same });
+      }}
+    />
+  );
 });
 
 export function useTitle(title?: string) {
-  useEffect(() => { document.title = title ? `${title} · ${SHOP_NAME}` : SHOP_NAME; }, [title]);
+  useEffect(() => {
+    document.title = title ? `${title} · ${SHOP_NAME}` : SHOP_NAME;
+  }, [title]);
 }

@@ -19,7 +19,9 @@ export function saveScroll(entry: number) {
   offsets = new Map([...offsets.set(entry, scrollY)].slice(-ENTRIES_MAX));
   try {
     sessionStorage.setItem(STORAGE_KEY, JSON.stringify([...offsets]));
-  } catch { /* Storage is blocked or full, so a reload starts at the top. */ }
+  } catch {
+    /* Storage is blocked or full, so a reload starts at the top. */
+  }
 }
 
 // Scrolls to the entry's offset, and again whenever content arrives, until the user acts or the
@@ -35,7 +37,8 @@ export function restoreScroll(entry: number): (() => void) | undefined {
     listeners.abort();
   };
   observer.observe(document.body);
-  for (const name of ['wheel', 'pointerdown', 'keydown', 'input']) addEventListener(name, stop, { passive: true, signal: listeners.signal });
+  for (const name of ['wheel', 'pointerdown', 'keydown', 'input'])
+    addEventListener(name, stop, { passive: true, signal: listeners.signal });
   setTimeout(stop, RESTORE_MS);
   return stop;
 }

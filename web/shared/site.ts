@@ -11,7 +11,9 @@ export const BASE_PATH = setting('base-path') ?? '';
 
 // Returns the URL of `path`, such as "/v1/books". URLs that are not such a path, and those that the
 // API has returned, are already complete.
-export const withBase = (path: string) => (/^\/(?!\/)/.test(path) && !path.startsWith(`${BASE_PATH}/v1/`) ? BASE_PATH + path : path);
+export const withBase = (path: string) =>
+  /^\/(?!\/)/.test(path) && !path.startsWith(`${BASE_PATH}/v1/`) ? BASE_PATH + path : path;
 
 // The inverse of withBase(), for location.pathname.
-export const withoutBase = (path: string) => (`${path}/`.startsWith(`${BASE_PATH}/`) ? path.slice(BASE_PATH.length) || '/' : path);
+export const withoutBase = (path: string) =>
+  `${path}/`.startsWith(`${BASE_PATH}/`) ? path.slice(BASE_PATH.length) || '/' : path;

@@ -29,7 +29,7 @@ function restoreChildren(parent: Node) {
 }
 
 function restore(element: Node) {
-  if (!parentOf.has(element) && !element.isConnected) return;  // React is still building it.
+  if (!parentOf.has(element) && !element.isConnected) return; // React is still building it.
   // A translator may have replaced an inline element, such as a link, with a copy.
   for (let node = element, parent; (parent = parentOf.get(node)); node = parent) {
     if (node.parentNode !== parent) restoreChildren(parent);

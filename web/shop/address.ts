@@ -13,18 +13,28 @@ type Country = { form: string; example?: string; regions?: string } & Partial<Re
 
 // One input of an address form. `digits` is true if a numeric keyboard is sufficient.
 export interface AddressField {
-  name: FieldName; label: string; optional: boolean; autocomplete: string; regions?: string[]; example?: string; digits: boolean;
+  name: FieldName;
+  label: string;
+  optional: boolean;
+  autocomplete: string;
+  regions?: string[];
+  example?: string;
+  digits: boolean;
 }
 
 const countries = table as unknown as Record<string, Country>;
 const GENERIC: Country = { form: 'line1 / postal_code? city' };
 const AUTOCOMPLETE: Record<FieldName, string> = {
-  line1: 'address-line1', line2: 'address-line2', city: 'address-level2', region: 'address-level1', postal_code: 'postal-code',
+  line1: 'address-line1',
+  line2: 'address-line2',
+  city: 'address-level2',
+  region: 'address-level1',
+  postal_code: 'postal-code',
 };
 
 // Returns the countries of `codes`, or all, in the order of their names.
-export const sortedCountries = (codes = Object.keys(countries)) => codes.map((code) => ({ code, name: countryName(code) }))
-  .sort((a, b) => a.name.localeCompare(b.name, LOCALE));
+export const sortedCountries = (codes = Object.keys(countries)) =>
+  codes.map((code) => ({ code, name: countryName(code) })).sort((a, b) => a.name.localeCompare(b.name, LOCALE));
 
 // Returns the country to preselect, or '' if the browser's region is no country, as for "es-419".
 export const defaultCountry = () => (countries[likelyRegion()] ? likelyRegion() : '');
@@ -37,12 +47,13 @@ export function addressForm(code: string): AddressField[][] {
     const name = text.replace('?', '') as FieldName;
     const example = name === 'postal_code' ? country.example : undefined;
     return {
-      name, example,
+      name,
+      example,
       label: t(`address.${country[name] ?? name}` as MessageKey),
       optional: text.endsWith('?'),
       autocomplete: AUTOCOMPLETE[name],
       regions: name === 'region' ? country.regions?.split('|') : undefined,
-      digits: /^[\d -]+$/.test(example ?? ''),  // Spaces and hyphens are optional in all postal codes.
+      digits: /^[\d -]+$/.test(example ?? ''), // Spaces and hyphens are optional in all postal codes.
     };
   };
   return country.form.split(' / ').flatMap((row) => {

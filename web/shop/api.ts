@@ -29,7 +29,7 @@ export const isOwn = (order: Order): order is OwnOrder => 'lines' in order;
 // Returns the status to show. For a completed order, it includes what has happened since the payment.
 export function stageOf({ status, fulfilment }: Pick<Order, 'status' | 'fulfilment'>) {
   const later = (['partly_shipped', 'shipped', 'canceled'] as const).find((name) => name === fulfilment?.status);
-  return status === 'completed' ? later ?? status : status;
+  return status === 'completed' ? (later ?? status) : status;
 }
 
 export type OrderTotals = Schema<'OrderTotals'>;
@@ -42,8 +42,14 @@ export type FieldError = Schema<'FieldError'>;
 // An error response: the API's problem details (RFC 9457), or an error from a proxy. A response
 // without a problem code gets the code `no_answer`.
 export class Problem extends Error {
-  constructor(readonly status: number, readonly code: string, readonly errors: FieldError[] = [],
-    readonly retryable = false, readonly retryAfterMs = 1000, readonly orderId?: string) {
+  constructor(
+    readonly status: number,
+    readonly code: string,
+    readonly errors: FieldError[] = [],
+    readonly retryable = false,
+    readonly retryAfterMs = 1000,
+    readonly orderId?: string,
+  ) {
     super(code);
   }
 }
@@ -51,16 +57,29 @@ export class Problem extends Error {
 // Returns true if repeating the request would fail in the same way.
 export const isPermanent = (error: unknown) => error instanceof Problem && error.status < 500 && error.status !== 429;
 
-export interface ApiResponse<T> { status: number; body: T; etag: string | null }
+export interface ApiResponse<T> {
+  status: number;
+  body: T;
+  etag: string | null;
+}
 
-export const REQUEST_TIMEOUT_MS = 30_000;  // Longer than the server's own deadlines.
+export const REQUEST_TIMEOUT_MS = 30_000; // Longer than the server's own deadlines.
 
 // `waitSeconds` > 0 makes the request a long poll (`Prefer: wait`) and extends its timeout.
-export interface RequestOptions { method?: string; headers?: Record<string, string>; body?: unknown; signal?: AbortSignal; waitSeconds?: number }
+export interface RequestOptions {
+  method?: string;
+  headers?: Record<string, string>;
+  body?: unknown;
+  signal?: AbortSignal;
+  waitSeconds?: number;
+}
 
 // Sends a JSON request. Resolves for 2xx and for 304, which has no body. Rejects with a Problem for
 // any other status, and with the error of fetch() on network failure, timeout or abort.
-export async function apiRequest<T>(path: string, { method = 'GET', headers = {}, body, signal, waitSeconds = 0 }: RequestOptions = {}): Promise<ApiResponse<T>> {
+export async function apiRequest<T>(
+  path: string,
+  { method = 'GET', headers = {}, body, signal, waitSeconds = 0 }: RequestOptions = {},
+): Promise<ApiResponse<T>> {
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), REQUEST_TIMEOUT_MS + 1000 * waitSeconds);
   const abort = () => controller.abort();
@@ -69,18 +88,32 @@ export async function apiRequest<T>(path: string, { method = 'GET', headers = {}
   try {
     const response = await fetch(withBase(path), {
       method,
-      headers: { ...headers, ...body !== undefined && { 'Content-Type': 'application/json' }, ...waitSeconds > 0 && { Prefer: `wait=${waitSeconds}` } },
+      headers: {
+        ...headers,
+        ...(body !== undefined && { 'Content-Type': 'application/json' }),
+        ...(waitSeconds > 0 && { Prefer: `wait=${waitSeconds}` }),
+      },
       body: body === undefined ? undefined : JSON.stringify(body),
       signal: controller.signal,
     });
-    const payload = response.status === 304 ? undefined : await response.json().catch((error) => {
-      // A success whose body is cut off, or is the page of a captive portal, is a network failure.
-      if (response.ok && response.status !== 204) throw error;
-      return {};
-    });
-    if (response.ok || response.status === 304) return { status: response.status, body: payload, etag: response.headers.get('ETag') };
-    throw new Problem(response.status, payload.code ?? 'no_answer', payload.errors, payload.retryable ?? response.status >= 500,
-      payload.retry_after_ms ?? 1000, payload.order_id);
+    const payload =
+      response.status === 304
+        ? undefined
+        : await response.json().catch((error) => {
+            // A success whose body is cut off, or is the page of a captive portal, is a network failure.
+            if (response.ok && response.status !== 204) throw error;
+            return {};
+          });
+    if (response.ok || response.status === 304)
+      return { status: response.status, body: payload, etag: response.headers.get('ETag') };
+    throw new Problem(
+      response.status,
+      payload.code ?? 'no_answer',
+      payload.errors,
+      payload.retryable ?? response.status >= 500,
+      payload.retry_after_ms ?? 1000,
+      payload.order_id,
+    );
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener('abort', abort);

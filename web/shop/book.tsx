@@ -21,12 +21,18 @@ function useBook(id: string) {
   useEffect(() => {
     let current = true;
     let retryTimer = 0;
-    const read = () => readBook(id).then((fresh) => { if (current) setBook(fresh); }, (error) => {
-      if (!current) return;
-      if (isPermanent(error)) return setBook('not_found');
-      setBook((previous) => previous ?? 'offline');
-      retryTimer = window.setTimeout(read, RETRY_MS);
-    });
+    const read = () =>
+      readBook(id).then(
+        (fresh) => {
+          if (current) setBook(fresh);
+        },
+        (error) => {
+          if (!current) return;
+          if (isPermanent(error)) return setBook('not_found');
+          setBook((previous) => previous ?? 'offline');
+          retryTimer = window.setTimeout(read, RETRY_MS);
+        },
+      );
     read();
     return () => {
       current = false;
@@ -39,21 +45,43 @@ function useBook(id: string) {
 function AddToCart({ book }: { book: Book }) {
   const quantity = useStore().cart?.items.find((item) => item.book_id === book.id)?.quantity ?? 0;
   const atLimit = quantity >= Math.min(cart.max, book.available ?? cart.max);
-  const limitText = quantity >= (book.available ?? Infinity) ? t('book.stock_limit') : t('book.cart_limit', { count: cart.max });
+  const limitText =
+    quantity >= (book.available ?? Infinity) ? t('book.stock_limit') : t('book.cart_limit', { count: cart.max });
   const offer = offerText(book);
   return (
     <>
-      {(offer || book.condition_note) && <div className="offer"><p><strong>{offer}</strong></p>{book.condition_note && <p dir="auto">{book.condition_note}</p>}</div>}
+      {(offer || book.condition_note) && (
+        <div className="offer">
+          <p>
+            <strong>{offer}</strong>
+          </p>
+          {book.condition_note && <p dir="auto">{book.condition_note}</p>}
+        </div>
+      )}
       <div className="buy">
         <p className="price number">{money(book.price)}</p>
-        {book.available !== 0 && <button className="button" aria-disabled={atLimit} onClick={() => { if (!atLimit) cart.add(book); }}>{t('book.add_to_cart')}</button>}
+        {book.available !== 0 && (
+          <button
+            className="button"
+            aria-disabled={atLimit}
+            onClick={() => {
+              if (!atLimit) cart.add(book);
+            }}
+          >
+            {t('book.add_to_cart')}
+          </button>
+        )}
         <Stock book={book} />
       </div>
       <PriceNote />
-      <p role="status">{quantity > 0 && <>
-        {t('book.in_cart', { count: quantity })} {atLimit && book.available !== 0 && `${limitText} `}
-        <Link href="/cart">{t('book.go_to_cart')}</Link>
-      </>}</p>
+      <p role="status">
+        {quantity > 0 && (
+          <>
+            {t('book.in_cart', { count: quantity })} {atLimit && book.available !== 0 && `${limitText} `}
+            <Link href="/cart">{t('book.go_to_cart')}</Link>
+          </>
+        )}
+      </p>
     </>
   );
 }
@@ -63,12 +91,18 @@ type Offer = NonNullable<Book['other_offers']>[number];
 // Describes an offer by what distinguishes it from `book`.
 function OtherOffer({ offer, book }: { offer: Offer; book: Book }) {
   const name = [offerText({ binding: offer.binding }), conditionText(offer.condition) || t('condition.new')];
-  const differences = (['title', 'edition', 'publisher'] as const).map((field) => offer[field] !== book[field] && offer[field]);
+  const differences = (['title', 'edition', 'publisher'] as const).map(
+    (field) => offer[field] !== book[field] && offer[field],
+  );
   const language = offer.language !== book.language && offer.language !== 'und' && languageName(offer.language);
   return (
     <li>
-      <Link href={bookUrl(offer.id)}><span>{name.filter(Boolean).join(' · ')}</span> <span className="number">{money(offer.price)}</span></Link>
-      <p className="small soft"><bdi>{[...differences, language, offer.condition_note].filter(Boolean).join(' · ')}</bdi> <Stock book={offer} /></p>
+      <Link href={bookUrl(offer.id)}>
+        <span>{name.filter(Boolean).join(' · ')}</span> <span className="number">{money(offer.price)}</span>
+      </Link>
+      <p className="small soft">
+        <bdi>{[...differences, language, offer.condition_note].filter(Boolean).join(' · ')}</bdi> <Stock book={offer} />
+      </p>
     </li>
   );
 }
@@ -80,7 +114,11 @@ function OtherOffers({ book }: { book: Book }) {
   return (
     <section className="offers" aria-labelledby="offers-title">
       <h2 id="offers-title">{t('book.other_offers')}</h2>
-      <ul>{offers.map((offer) => <OtherOffer key={offer.id} offer={offer} book={book} />)}</ul>
+      <ul>
+        {offers.map((offer) => (
+          <OtherOffer key={offer.id} offer={offer} book={book} />
+        ))}
+      </ul>
     </section>
   );
 }
@@ -90,13 +128,31 @@ function BookDetails({ book }: { book: Book }) {
   const paragraphs = description.split('\n').filter((line) => line.trim());
   return (
     <article className="about">
-      <h1><Title title={title} language={language} /></h1>
-      {subtitle && <p className="subtitle"><Title title={subtitle} language={language} /></p>}
-      {authors.length > 0 && <p className="by"><People names={authors} /></p>}
+      <h1>
+        <Title title={title} language={language} />
+      </h1>
+      {subtitle && (
+        <p className="subtitle">
+          <Title title={subtitle} language={language} />
+        </p>
+      )}
+      {authors.length > 0 && (
+        <p className="by">
+          <People names={authors} />
+        </p>
+      )}
       <AddToCart book={book} />
       {book.available !== 0 && <Delivery price={book.price} />}
       <OtherOffers book={book} />
-      {paragraphs.length > 0 && <div className="description">{paragraphs.map((paragraph, index) => <p key={index} dir="auto">{paragraph}</p>)}</div>}
+      {paragraphs.length > 0 && (
+        <div className="description">
+          {paragraphs.map((paragraph, index) => (
+            <p key={index} dir="auto">
+              {paragraph}
+            </p>
+          ))}
+        </div>
+      )}
       <BookFacts book={book} />
     </article>
   );
@@ -113,14 +169,22 @@ export function BookPage({ id }: { id: string }) {
         <div className="about" role="status">
           <h1>{t(notFound ? 'book.not_found' : 'shop.offline')}</h1>
           <p className="description">{t(notFound ? 'book.not_found_advice' : 'book.offline_advice')}</p>
-          {notFound && <p><Link className="button" href="/">{t('book.find_another')}</Link></p>}
+          {notFound && (
+            <p>
+              <Link className="button" href="/">
+                {t('book.find_another')}
+              </Link>
+            </p>
+          )}
         </div>
       </main>
     );
   }
   return (
     <main id="main" className="one-book" tabIndex={-1}>
-      <div className="stage" style={{ '--ground': cover(book).background } as CSSProperties}><Cover {...book} /></div>
+      <div className="stage" style={{ '--ground': cover(book).background } as CSSProperties}>
+        <Cover {...book} />
+      </div>
       <BookDetails book={book} />
       <SimilarBooks id={id} />
     </main>

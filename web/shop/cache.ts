@@ -13,7 +13,9 @@ export function setNewest<Value>(cache: Map<string, Value>, key: string, value: 
 export function useReturnCount(): number {
   const [count, setCount] = useState(0);
   useEffect(() => {
-    const onVisibilityChange = () => { if (!document.hidden) setCount((previous) => previous + 1); };
+    const onVisibilityChange = () => {
+      if (!document.hidden) setCount((previous) => previous + 1);
+    };
     document.addEventListener('visibilitychange', onVisibilityChange);
     return () => document.removeEventListener('visibilitychange', onVisibilityChange);
   }, []);
@@ -30,12 +32,17 @@ export function useOptional<Value>(key: string | undefined, load: () => Promise<
   useEffect(() => {
     if (!key) return undefined;
     let current = true;
-    load().then((value) => {
-      if (!current) return;
-      setNewest(optionalValues, key, value, OPTIONAL_VALUES_MAX);
-      rerender({});
-    }, () => {});
-    return () => { current = false; };
+    load().then(
+      (value) => {
+        if (!current) return;
+        setNewest(optionalValues, key, value, OPTIONAL_VALUES_MAX);
+        rerender({});
+      },
+      () => {},
+    );
+    return () => {
+      current = false;
+    };
   }, [key, useReturnCount()]);
-  return key ? optionalValues.get(key) as Value | undefined : undefined;
+  return key ? (optionalValues.get(key) as Value | undefined) : undefined;
 }

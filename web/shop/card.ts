@@ -6,9 +6,20 @@ import { digitsOf, withAsciiDigits } from './digits';
 const BRANDS: Record<string, [name: string, groups?: number[], cvc?: number]> = {
   amex: ['American Express', [4, 6, 5], 4],
   diners: ['Diners Club', [4, 6, 4, 5]],
-  discover: ['Discover'], elo: ['Elo'], hiper: ['Hiper'], hipercard: ['Hipercard'], jcb: ['JCB'], maestro: ['Maestro'],
-  mastercard: ['Mastercard'], mir: ['Mir'], naranja: ['Naranja'], rupay: ['RuPay'], troy: ['Troy'], unionpay: ['UnionPay'],
-  verve: ['Verve'], visa: ['Visa'],
+  discover: ['Discover'],
+  elo: ['Elo'],
+  hiper: ['Hiper'],
+  hipercard: ['Hipercard'],
+  jcb: ['JCB'],
+  maestro: ['Maestro'],
+  mastercard: ['Mastercard'],
+  mir: ['Mir'],
+  naranja: ['Naranja'],
+  rupay: ['RuPay'],
+  troy: ['Troy'],
+  unionpay: ['UnionPay'],
+  verve: ['Verve'],
+  visa: ['Visa'],
 };
 const DEFAULT_GROUPS = [4, 4, 4, 4, 3];
 
@@ -17,7 +28,10 @@ export const brandName = (code = ''): string | undefined => BRANDS[code]?.[0];
 // Returns the name, digit grouping and security code length for a possibly incomplete number. The
 // name is empty until the leading digits identify the brand.
 export function brandOf(digits: string) {
-  const range = ranges.find(([length, from, to]) => digits.length >= length && +digits.slice(0, length) >= from && +digits.slice(0, length) <= to);
+  const range = ranges.find(
+    ([length, from, to]) =>
+      digits.length >= length && +digits.slice(0, length) >= from && +digits.slice(0, length) <= to,
+  );
   const amexByPrefix = /^3[47]/.test(digits) ? 'amex' : undefined;
   const [name = '', groups = DEFAULT_GROUPS, cvc = 3] = BRANDS[amexByPrefix ?? range?.[3] ?? ''] ?? [];
   return { name, groups, cvc };
@@ -27,7 +41,10 @@ export function brandOf(digits: string) {
 export function formatCardNumber(text: string): string {
   const digits = digitsOf(text);
   let offset = 0;
-  return brandOf(digits).groups.map((size) => digits.slice(offset, offset += size)).filter(Boolean).join(' ');
+  return brandOf(digits)
+    .groups.map((size) => digits.slice(offset, (offset += size)))
+    .filter(Boolean)
+    .join(' ');
 }
 
 // Reduces a two- or four-digit year to two digits. Keeps an incomplete "20" or "203", which may
@@ -52,17 +69,28 @@ export function formatExpiry(text: string): string {
 
 // Returns error codes by JSON pointer for the card errors that the browser can detect, so that they
 // are shown together with other errors. The server validates the rest.
-export function validateCard({ number, expiry, cvc }: { number: string; expiry: string; cvc: string }): Record<string, string> {
+export function validateCard({
+  number,
+  expiry,
+  cvc,
+}: {
+  number: string;
+  expiry: string;
+  cvc: string;
+}): Record<string, string> {
   const digits = digitsOf(number);
-  const sum = [...digits].reverse().reduce((total, digit, i) => total + (i % 2 ? [0, 2, 4, 6, 8, 1, 3, 5, 7, 9][+digit] : +digit), 0);
+  const sum = [...digits]
+    .reverse()
+    .reduce((total, digit, i) => total + (i % 2 ? [0, 2, 4, 6, 8, 1, 3, 5, 7, 9][+digit] : +digit), 0);
   const brand = brandOf(digits);
   const parsedExpiry = parseExpiry(expiry);
   return {
     // UnionPay numbers may have no check digit.
-    ...digits && sum % 10 && brand.name !== 'UnionPay' && { '/card/number': 'luhn_failed' },
-    ...expiry && !parsedExpiry && { '/card/expiry': 'out_of_range' },
-    ...parsedExpiry && new Date(parsedExpiry.expiry_year, parsedExpiry.expiry_month, 2) < new Date() && { '/card/expiry': 'expired' },
-    ...cvc && digits && digitsOf(cvc).length !== brand.cvc && { '/card/cvc': 'wrong_length' },
+    ...(digits && sum % 10 && brand.name !== 'UnionPay' && { '/card/number': 'luhn_failed' }),
+    ...(expiry && !parsedExpiry && { '/card/expiry': 'out_of_range' }),
+    ...(parsedExpiry &&
+      new Date(parsedExpiry.expiry_year, parsedExpiry.expiry_month, 2) < new Date() && { '/card/expiry': 'expired' }),
+    ...(cvc && digits && digitsOf(cvc).length !== brand.cvc && { '/card/cvc': 'wrong_length' }),
   };
 }
 

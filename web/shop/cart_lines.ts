@@ -10,8 +10,10 @@ const RETRY_MS = 3000;
 const OFFER_CHECK_MS = 5000;
 
 // Returns the total of each line that can be ordered.
-export const total = (lines: Line[]): Money[] => lines.flatMap(({ book, quantity }) => (
-  book && quantity > 0 ? [{ currency: book.price.currency, minor: book.price.minor * quantity }] : []));
+export const total = (lines: Line[]): Money[] =>
+  lines.flatMap(({ book, quantity }) =>
+    book && quantity > 0 ? [{ currency: book.price.currency, minor: book.price.minor * quantity }] : [],
+  );
 
 // The title of a stored item is optional.
 export const titleOf = ({ item, book }: Line) => book?.title ?? item.title ?? t('cart.unknown_book');
@@ -19,25 +21,30 @@ export const titleOf = ({ item, book }: Line) => book?.title ?? item.title ?? t(
 // ---- Changes that the shopper did not make ----
 
 function quantityNote({ item, quantity, most }: Line): string | undefined {
-  const wanted = quantity === most ? item.wanted ?? item.quantity : item.quantity;
-  if (quantity < wanted) return t(most < cart.max ? 'cart.reduced_to_stock' : 'cart.reduced_to_limit', { wanted, count: quantity });
+  const wanted = quantity === most ? (item.wanted ?? item.quantity) : item.quantity;
+  if (quantity < wanted)
+    return t(most < cart.max ? 'cart.reduced_to_stock' : 'cart.reduced_to_limit', { wanted, count: quantity });
   if (item.reducedTo === undefined || item.reducedTo >= quantity) return undefined;
   return t('cart.back_in_stock', { count: quantity });
 }
 
 function priceNote({ price }: Item, book: Book): string | undefined {
   if (!price) return undefined;
-  if (price.currency !== book.price.currency) return t('cart.other_currency', { before: money(price), now: money(book.price) });
+  if (price.currency !== book.price.currency)
+    return t('cart.other_currency', { before: money(price), now: money(book.price) });
   const difference = book.price.minor - price.minor;
   if (!difference) return undefined;
-  return t(difference > 0 ? 'cart.costs_more' : 'cart.costs_less', { amount: money({ ...price, minor: Math.abs(difference) }) });
+  return t(difference > 0 ? 'cart.costs_more' : 'cart.costs_less', {
+    amount: money({ ...price, minor: Math.abs(difference) }),
+  });
 }
 
 function offerNotes(item: Item, book: Book) {
   const now = offerOf(book);
   const changed = (name: keyof typeof now) => item[name] !== undefined && item[name] !== now[name];
   return [
-    changed('condition') && t('cart.other_condition', { condition: conditionText(now.condition) || t('cart.condition_new') }),
+    changed('condition') &&
+      t('cart.other_condition', { condition: conditionText(now.condition) || t('cart.condition_new') }),
     changed('note') && (now.note ? t('cart.other_note', { note: now.note }) : t('cart.note_removed')),
     changed('binding') && t('cart.other_binding', { binding: valueName('binding', now.binding) || t('binding.other') }),
   ];
@@ -48,7 +55,9 @@ export function noteOf(line: Line): string {
   const { item, book, most } = line;
   if (book?.on_sale_date) return t('cart.not_yet_on_sale', { date: formatCalendarDate(book.on_sale_date) });
   if (most === 0) return t(book ? 'cart.sold_out' : 'cart.not_sold');
-  return [quantityNote(line), ...book ? [priceNote(item, book), ...offerNotes(item, book)] : []].filter(Boolean).join(' ');
+  return [quantityNote(line), ...(book ? [priceNote(item, book), ...offerNotes(item, book)] : [])]
+    .filter(Boolean)
+    .join(' ');
 }
 
 // ---- Lines ----
@@ -64,16 +73,21 @@ function lineOf(item: Item, book?: Lookup): Line {
 
 // Returns undefined if the request failed. Only a 404 shows that the book was deleted: other statuses can
 // come from a proxy.
-const lookUp = (id: string): Promise<Lookup | undefined> => readBook(id).catch((error) => (error instanceof Problem && error.status === 404 ? 'removed' : undefined));
+const lookUp = (id: string): Promise<Lookup | undefined> =>
+  readBook(id).catch((error) => (error instanceof Problem && error.status === 404 ? 'removed' : undefined));
 
 // Fetches the ordered books again and returns true if an offer differs from the one shown. The server
 // checks only price and stock. A failed or slow lookup does not prevent the order.
 export async function hasChangedOffer(lines: Line[]): Promise<boolean> {
-  const timeout = new Promise<undefined>((resolve) => { setTimeout(resolve, OFFER_CHECK_MS); });
-  const changes = await Promise.all(lines.map(async ({ item, book, quantity }) => {
-    const now = quantity > 0 && await Promise.race([lookUp(item.book_id), timeout]);
-    return book && typeof now === 'object' && JSON.stringify(offerOf(now)) !== JSON.stringify(offerOf(book));
-  }));
+  const timeout = new Promise<undefined>((resolve) => {
+    setTimeout(resolve, OFFER_CHECK_MS);
+  });
+  const changes = await Promise.all(
+    lines.map(async ({ item, book, quantity }) => {
+      const now = quantity > 0 && (await Promise.race([lookUp(item.book_id), timeout]));
+      return book && typeof now === 'object' && JSON.stringify(offerOf(now)) !== JSON.stringify(offerOf(book));
+    }),
+  );
   return changes.includes(true);
 }
 
@@ -95,7 +109,9 @@ export function useLines() {
       const results = await Promise.all(missing.map(async (id) => [id, await lookUp(id)] as const));
       if (!current) return;
       const failed = results.filter(([, book]) => !book).map(([id]) => id);
-      setBooks((previous) => new Map([...previous, ...results.flatMap(([id, book]) => (book ? [[id, book] as const] : []))]));
+      setBooks(
+        (previous) => new Map([...previous, ...results.flatMap(([id, book]) => (book ? [[id, book] as const] : []))]),
+      );
       setOffline(failed.length > 0);
       if (failed.length) retryTimer = window.setTimeout(() => read(failed), RETRY_MS);
     };
@@ -107,7 +123,9 @@ export function useLines() {
   }, [ids.join(), refreshCount, returnCount]);
   const lines = items.map((item) => lineOf(item, books.get(item.book_id) ?? cachedBook(item.book_id)));
   useEffect(() => {
-    for (const { item, quantity } of lines) if (books.has(item.book_id) && quantity < (item.reducedTo ?? item.quantity)) cart.noteReduction(item.book_id, quantity);
+    for (const { item, quantity } of lines)
+      if (books.has(item.book_id) && quantity < (item.reducedTo ?? item.quantity))
+        cart.noteReduction(item.book_id, quantity);
   });
   return { lines, offline, refresh, ready: ids.every((id) => books.has(id)) };
 }

@@ -14,11 +14,16 @@ export function DeliveryOptions({ form, quote, locked }: { form: Form; quote: Qu
       <legend>{t('delivery.method')}</legend>
       {quote.delivery_options.map((option) => (
         <label className="tick" key={option.shipping_class}>
-          <input type="radio" name="delivery" checked={option.shipping_class === chosen} onChange={() => form.set('shipping_class', option.shipping_class)} />
-          <span>{t(`delivery.${option.shipping_class}`)}{' '}
-            <span className="small soft">{deliveryTerms(option)}</span>
-          </span>
-          {' '}<span className="number">{deliveryPrice(option.price)}</span>
+          <input
+            type="radio"
+            name="delivery"
+            checked={option.shipping_class === chosen}
+            onChange={() => form.set('shipping_class', option.shipping_class)}
+          />
+          <span>
+            {t(`delivery.${option.shipping_class}`)} <span className="small soft">{deliveryTerms(option)}</span>
+          </span>{' '}
+          <span className="number">{deliveryPrice(option.price)}</span>
         </label>
       ))}
     </fieldset>
@@ -46,11 +51,27 @@ export function VoucherField({ form, quote, locked }: { form: Form; quote?: Quot
   const message = error ? fieldMessage('/voucher', error, {}) : '';
   return (
     <fieldset className="voucher" disabled={locked}>
-      <Field form={{ ...form, set: (_, text) => change(text), fieldErrors: { '/voucher': message } }} name="/voucher" label={t('voucher.label')} optional
-        maxLength={64} autoComplete="off" autoCapitalize="characters" spellCheck={false} onKeyDown={({ nativeEvent }) => { if (isEnter(nativeEvent)) apply(); }}
-        after={<button className="button second" onClick={() => (applied ? change('') : apply())}>{t(applied ? 'cart.remove' : 'voucher.apply')}</button>} />
+      <Field
+        form={{ ...form, set: (_, text) => change(text), fieldErrors: { '/voucher': message } }}
+        name="/voucher"
+        label={t('voucher.label')}
+        optional
+        maxLength={64}
+        autoComplete="off"
+        autoCapitalize="characters"
+        spellCheck={false}
+        onKeyDown={({ nativeEvent }) => {
+          if (isEnter(nativeEvent)) apply();
+        }}
+        after={
+          <button className="button second" onClick={() => (applied ? change('') : apply())}>
+            {t(applied ? 'cart.remove' : 'voucher.apply')}
+          </button>
+        }
+      />
       <p role="status" className={message ? 'visually-hidden' : 'state good small'}>
-        {message || (applied && quote?.totals.discount && t('voucher.applied', { amount: money(quote.totals.discount) }))}
+        {message ||
+          (applied && quote?.totals.discount && t('voucher.applied', { amount: money(quote.totals.discount) }))}
       </p>
     </fieldset>
   );

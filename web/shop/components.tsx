@@ -13,7 +13,11 @@ import { Link, navigateWithTransition } from '../shared/router';
 export const Cover = (book: CoverProps) => <BookCover {...book} cover={book.cover ?? cachedBook(book.id)?.cover} />;
 
 export const Covers = ({ books }: { books: CoverProps[] }) => (
-  <div className="standing">{books.slice(0, 4).map((book) => <Cover key={book.id} {...book} />)}</div>
+  <div className="standing">
+    {books.slice(0, 4).map((book) => (
+      <Cover key={book.id} {...book} />
+    ))}
+  </div>
 );
 
 // ---- Formatting ----
@@ -30,9 +34,11 @@ export function formatSum(parts: Money[]): string {
 
 export function languageName(code: string): string {
   try {
-    return code === 'und' ? t('book.language_unknown') : new Intl.DisplayNames(LOCALE, { type: 'language', fallback: 'code' }).of(code) ?? code;
+    return code === 'und'
+      ? t('book.language_unknown')
+      : (new Intl.DisplayNames(LOCALE, { type: 'language', fallback: 'code' }).of(code) ?? code);
   } catch {
-    return code;  // Not a well-formed language tag, for example from an edited URL.
+    return code; // Not a well-formed language tag, for example from an edited URL.
   }
 }
 export const formatList = (names: string[]) => new Intl.ListFormat(LOCALE).format(names);
@@ -43,7 +49,12 @@ export const bookUrl = (id: string) => `/books/${encodeURIComponent(id)}`;
 export function formatCalendarDate(date: string): string {
   const [year, month, day] = date.split('-');
   if (!month) return year;
-  return new Date(`${year}-${month}-${day ?? '01'}`).toLocaleDateString(LOCALE, { timeZone: 'UTC', year: 'numeric', month: 'long', day: day ? 'numeric' : undefined });
+  return new Date(`${year}-${month}-${day ?? '01'}`).toLocaleDateString(LOCALE, {
+    timeZone: 'UTC',
+    year: 'numeric',
+    month: 'long',
+    day: day ? 'numeric' : undefined,
+  });
 }
 
 // ---- Books ----
@@ -60,14 +71,16 @@ export function valueName(enumeration: 'binding' | 'condition' | 'supplier_avail
 }
 
 // Returns '' for a new copy. A grade that the page does not know is shown as used.
-export const conditionText = (condition = 'new') => (condition === 'new' ? '' : valueName('condition', condition) || t('condition.used'));
+export const conditionText = (condition = 'new') =>
+  condition === 'new' ? '' : valueName('condition', condition) || t('condition.used');
 
 // Returns what distinguishes the offers of one title: "Paperback · Used, good". May be empty.
 export const offerText = ({ binding, condition }: { binding?: string; condition?: string }) =>
   [binding === 'other' ? '' : valueName('binding', binding), conditionText(condition)].filter(Boolean).join(' · ');
 
 // The condition of a used copy, below its title in a summary of an order.
-export const UsedCopy = ({ condition }: { condition?: string }) => (conditionText(condition) ? <span className="used-copy small soft"> {conditionText(condition)}</span> : null);
+export const UsedCopy = ({ condition }: { condition?: string }) =>
+  conditionText(condition) ? <span className="used-copy small soft"> {conditionText(condition)}</span> : null;
 
 type Availability = Pick<Book, 'available' | 'condition' | 'on_sale_date' | 'supplier_availability'>;
 
@@ -91,11 +104,21 @@ function workOffers({ work, condition, available }: Book): string[] {
   return (['new', 'used'] as const).flatMap((kind) => {
     const offers = work?.[kind];
     const own = available !== 0 && (condition === 'new') === (kind === 'new') ? 1 : 0;
-    return offers && offers.count > own ? t(`book.${kind}_from`, { count: offers.count, price: money(offers.from) }) : [];
+    return offers && offers.count > own
+      ? t(`book.${kind}_from`, { count: offers.count, price: money(offers.from) })
+      : [];
   });
 }
 
-export const BookItem = memo(function BookItem({ book, reason, children }: { book: Book; reason?: string; children?: ReactNode }) {
+export const BookItem = memo(function BookItem({
+  book,
+  reason,
+  children,
+}: {
+  book: Book;
+  reason?: string;
+  children?: ReactNode;
+}) {
   const { series } = book;
   const others = workOffers(book);
   const offer = offerText(book);
@@ -103,12 +126,30 @@ export const BookItem = memo(function BookItem({ book, reason, children }: { boo
     <li className="book">
       <Cover {...book} />
       <div>
-        <h3><Link href={bookUrl(book.id)} navigate={(link, url) => navigateWithTransition(link.closest('.book')?.querySelector('.cover'), url)}><Title {...book} /></Link></h3>
-        {book.authors.length > 0 && <p className="soft"><bdi translate="no">{book.authors.join(', ')}</bdi></p>}
-        {series?.volume && <p className="edition">{t('book.series_volume', { series: series.name, volume: series.volume })}</p>}
+        <h3>
+          <Link
+            href={bookUrl(book.id)}
+            navigate={(link, url) => navigateWithTransition(link.closest('.book')?.querySelector('.cover'), url)}
+          >
+            <Title {...book} />
+          </Link>
+        </h3>
+        {book.authors.length > 0 && (
+          <p className="soft">
+            <bdi translate="no">{book.authors.join(', ')}</bdi>
+          </p>
+        )}
+        {series?.volume && (
+          <p className="edition">{t('book.series_volume', { series: series.name, volume: series.volume })}</p>
+        )}
         {offer && <p className="edition">{offer}</p>}
-        <p><span className="number">{money(book.price)}</span> {(book.available === 0 || !others.length) && <Stock book={book} />}</p>
-        {others.map((text) => <p key={text}>{text}</p>)}
+        <p>
+          <span className="number">{money(book.price)}</span>{' '}
+          {(book.available === 0 || !others.length) && <Stock book={book} />}
+        </p>
+        {others.map((text) => (
+          <p key={text}>{text}</p>
+        ))}
         {reason && <p className="reason">{reason}</p>}
       </div>
       {children}
@@ -121,8 +162,13 @@ export const BookGrid = ({ children }: { children: ReactNode }) => <ul className
 export const SECTION_BOOKS = 6;
 
 // A short list of BookItems with a heading, or nothing if it is empty.
-export const BookSection = ({ title, children }: { title: string; children: ReactNode[] }) => (
-  children.length ? <section className="book-section" aria-label={title}><h2>{title}</h2><BookGrid>{children}</BookGrid></section> : null
-);
+export const BookSection = ({ title, children }: { title: string; children: ReactNode[] }) =>
+  children.length ? (
+    <section className="book-section" aria-label={title}>
+      <h2>{title}</h2>
+      <BookGrid>{children}</BookGrid>
+    </section>
+  ) : null;
 
-export const formatDate = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric', timeZone: TIME_ZONE });
+export const formatDate = (text: string) =>
+  new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric', timeZone: TIME_ZONE });

@@ -24,12 +24,16 @@ export function Delivery({ price }: { price: Money }) {
   return (
     <section className="delivery small" aria-labelledby="delivery-title">
       <h2 id="delivery-title">{t('delivery.to', { country: countryName(country) })}</h2>
-      <ul>{options.map((option) => (
-        <li key={option.shipping_class}>
-          <span>{t(`delivery.${option.shipping_class}`)} <span className="soft">{deliveryTerms(option)}</span></span>
-          {' '}<span className="number">{deliveryPrice(option.price)}</span>
-        </li>
-      ))}</ul>
+      <ul>
+        {options.map((option) => (
+          <li key={option.shipping_class}>
+            <span>
+              {t(`delivery.${option.shipping_class}`)} <span className="soft">{deliveryTerms(option)}</span>
+            </span>{' '}
+            <span className="number">{deliveryPrice(option.price)}</span>
+          </li>
+        ))}
+      </ul>
     </section>
   );
 }

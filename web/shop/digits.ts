@@ -10,9 +10,14 @@ function valueOf(digit: string): number {
 }
 
 // Converts all digits and full-width characters to ASCII, and removes invisible direction marks.
-export const withAsciiDigits = (text: string) => text.normalize('NFKC').replace(/\p{Cf}/gu, '').replace(/\p{Nd}/gu, (digit) => `${valueOf(digit)}`);
+export const withAsciiDigits = (text: string) =>
+  text
+    .normalize('NFKC')
+    .replace(/\p{Cf}/gu, '')
+    .replace(/\p{Nd}/gu, (digit) => `${valueOf(digit)}`);
 
 export const digitsOf = (text: string) => withAsciiDigits(text).replace(/\D/g, '');
 
 // Safari ends a composition before it sends the Enter that commits it, with the key code 229.
-export const isEnter = ({ key, keyCode, isComposing }: KeyboardEvent) => key === 'Enter' && !isComposing && keyCode !== 229;
+export const isEnter = ({ key, keyCode, isComposing }: KeyboardEvent) =>
+  key === 'Enter' && !isComposing && keyCode !== 229;

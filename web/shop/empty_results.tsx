@@ -11,8 +11,10 @@ const SUBJECTS_SHOWN = 14;
 // Counts the books that the query matches without the filter `name`.
 async function countWithout(name: string, query: URLSearchParams) {
   const widerQuery = buildQuery(query, { [name]: '' });
-  const { items, total, next_cursor } = await readBooks(new URLSearchParams([...widerQuery, ['limit', '100'], ['group', 'work']]));
-  const books = next_cursor ? total ?? items.length : items.length;
+  const { items, total, next_cursor } = await readBooks(
+    new URLSearchParams([...widerQuery, ['limit', '100'], ['group', 'work']]),
+  );
+  const books = next_cursor ? (total ?? items.length) : items.length;
   return { name, value: query.get(name)!, widerQuery, books, exact: !next_cursor || total !== undefined };
 }
 
@@ -21,12 +23,20 @@ function FilterHints({ query, currency, hints }: QueryProps & { hints: Awaited<R
   return (
     <>
       <h2>{q ? t('empty.nothing_with_filters', { query: q }) : t('empty.no_match')}</h2>
-      <ul>{hints.map(({ name, value, widerQuery, books, exact }) => (
-        <li key={name}>{rich(exact ? 'empty.hint' : 'empty.hint_at_least', {
-          count: books,
-          without: <Link same href={searchUrl(widerQuery)}>{t('empty.without', { filter: FILTERS[name].format(value, currency) })}</Link>,
-        })}</li>
-      ))}</ul>
+      <ul>
+        {hints.map(({ name, value, widerQuery, books, exact }) => (
+          <li key={name}>
+            {rich(exact ? 'empty.hint' : 'empty.hint_at_least', {
+              count: books,
+              without: (
+                <Link same href={searchUrl(widerQuery)}>
+                  {t('empty.without', { filter: FILTERS[name].format(value, currency) })}
+                </Link>
+              ),
+            })}
+          </li>
+        ))}
+      </ul>
     </>
   );
 }
@@ -35,14 +45,24 @@ function Subjects() {
   const [subjects, setSubjects] = useState<string[]>([]);
   useEffect(() => {
     let mounted = true;
-    readBooks(new URLSearchParams({ limit: '1' }))
-      .then(({ counts }) => mounted && setSubjects(counts?.subject?.map(({ value }) => value) ?? []), () => {});
-    return () => { mounted = false; };
+    readBooks(new URLSearchParams({ limit: '1' })).then(
+      ({ counts }) => mounted && setSubjects(counts?.subject?.map(({ value }) => value) ?? []),
+      () => {},
+    );
+    return () => {
+      mounted = false;
+    };
   }, []);
   return (
-    <ul className="subjects">{subjects.slice(0, SUBJECTS_SHOWN).map((subject) => (
-      <li key={subject}><Link same href={searchUrl(new URLSearchParams({ subject }))}>{subject}</Link></li>
-    ))}</ul>
+    <ul className="subjects">
+      {subjects.slice(0, SUBJECTS_SHOWN).map((subject) => (
+        <li key={subject}>
+          <Link same href={searchUrl(new URLSearchParams({ subject }))}>
+            {subject}
+          </Link>
+        </li>
+      ))}
+    </ul>
   );
 }
 
@@ -51,9 +71,13 @@ export function EmptyResults({ page, ...queryProps }: QueryProps & { page: BookP
   const [hints, setHints] = useState<Awaited<ReturnType<typeof countWithout>>[]>();
   useEffect(() => {
     let mounted = true;
-    Promise.all(activeFilters(query).map((name) => countWithout(name, query)))
-      .then((all) => mounted && setHints(all.filter(({ books }) => books > 0)), () => mounted && setHints([]));
-    return () => { mounted = false; };
+    Promise.all(activeFilters(query).map((name) => countWithout(name, query))).then(
+      (all) => mounted && setHints(all.filter(({ books }) => books > 0)),
+      () => mounted && setHints([]),
+    );
+    return () => {
+      mounted = false;
+    };
   }, [`${query}`]);
 
   if (!hints) return null;
@@ -63,9 +87,21 @@ export function EmptyResults({ page, ...queryProps }: QueryProps & { page: BookP
   return (
     <>
       <h2>{q ? t('empty.nothing', { query: q }) : t('empty.no_match')}</h2>
-      {nearMatches.length > 0
-        ? <><p>{t('empty.near_matches')}</p><BookGrid>{nearMatches.map(({ book }) => <BookItem key={book.id} book={book} />)}</BookGrid></>
-        : <><p>{t('empty.advice')}</p><Subjects /></>}
+      {nearMatches.length > 0 ? (
+        <>
+          <p>{t('empty.near_matches')}</p>
+          <BookGrid>
+            {nearMatches.map(({ book }) => (
+              <BookItem key={book.id} book={book} />
+            ))}
+          </BookGrid>
+        </>
+      ) : (
+        <>
+          <p>{t('empty.advice')}</p>
+          <Subjects />
+        </>
+      )}
     </>
   );
 }

@@ -17,11 +17,24 @@ const RETRY_MS = 3000;
 // The two steps that Article 11a of Directive 2011/83/EU requires: a labelled function, then a confirmation.
 function Withdrawal({ id, onDeclared }: { id: string; onDeclared: (details: Details) => void }) {
   const [open, setOpen] = useState(false);
-  const declare = async (note: string) => onDeclared((await orderRequest<Details>(id, `/v1/orders/${id}/withdrawal`, { method: 'POST', body: { note } })).body);
+  const declare = async (note: string) =>
+    onDeclared(
+      (await orderRequest<Details>(id, `/v1/orders/${id}/withdrawal`, { method: 'POST', body: { note } })).body,
+    );
   return (
     <>
-      <button className="button second" aria-expanded={open} onClick={() => setOpen(!open)}>{t('withdrawal.start')}</button>
-      {open && <SendForm intro={t('withdrawal.text', { id: orderNumber(id) })} label={t('withdrawal.note')} button={t('withdrawal.confirm')} send={declare} maxLength={500} />}
+      <button className="button second" aria-expanded={open} onClick={() => setOpen(!open)}>
+        {t('withdrawal.start')}
+      </button>
+      {open && (
+        <SendForm
+          intro={t('withdrawal.text', { id: orderNumber(id) })}
+          label={t('withdrawal.note')}
+          button={t('withdrawal.confirm')}
+          send={declare}
+          maxLength={500}
+        />
+      )}
     </>
   );
 }
@@ -32,8 +45,13 @@ export function Fulfilment({ order: { id, version, lines } }: { order: OwnOrder 
   useEffect(() => {
     const controller = new AbortController();
     const { signal } = controller;
-    const load = () => orderRequest<Details>(id, `/v1/orders/${id}/fulfilment`, { signal })
-      .then(({ body }) => setDetails(body), (error) => { if (!signal.aborted && !isPermanent(error)) setTimeout(load, RETRY_MS); });
+    const load = () =>
+      orderRequest<Details>(id, `/v1/orders/${id}/fulfilment`, { signal }).then(
+        ({ body }) => setDetails(body),
+        (error) => {
+          if (!signal.aborted && !isPermanent(error)) setTimeout(load, RETRY_MS);
+        },
+      );
     load();
     return () => controller.abort();
   }, [version]);
@@ -43,19 +61,44 @@ export function Fulfilment({ order: { id, version, lines } }: { order: OwnOrder 
         {details?.shipments.map(({ id: key, created_at, carrier, tracking_number, tracking_url, lines: shipped }) => (
           <li key={key}>
             {t('order.shipment', { date: formatDate(created_at), carrier })}{' '}
-            {tracking_url ? <a href={tracking_url} rel="noreferrer">{t('order.track')} {tracking_number}</a> : tracking_number}
-            <p className="small soft">{shipped.map(({ book_id, quantity }, i) => [i > 0 && ', ', `${quantity} × `, <Title key={i} title={lines.find((line) => line.book_id === book_id)!.title} />])}</p>
+            {tracking_url ? (
+              <a href={tracking_url} rel="noreferrer">
+                {t('order.track')} {tracking_number}
+              </a>
+            ) : (
+              tracking_number
+            )}
+            <p className="small soft">
+              {shipped.map(({ book_id, quantity }, i) => [
+                i > 0 && ', ',
+                `${quantity} × `,
+                <Title key={i} title={lines.find((line) => line.book_id === book_id)!.title} />,
+              ])}
+            </p>
           </li>
         ))}
-        {details?.withdrawal && <li>{t('withdrawal.declared', { date: formatDate(details.withdrawal.declared_at) })}</li>}
-        {details?.refunds.map((refund) => <li key={refund.id}>{t(`order.refund.${refund.status}`, { amount: money(refund.amount) })}</li>)}
+        {details?.withdrawal && (
+          <li>{t('withdrawal.declared', { date: formatDate(details.withdrawal.declared_at) })}</li>
+        )}
+        {details?.refunds.map((refund) => (
+          <li key={refund.id}>{t(`order.refund.${refund.status}`, { amount: money(refund.amount) })}</li>
+        ))}
       </ul>
       {/* A form, because a link could carry the token only in its URL. */}
       <form method="post" target="_blank" action={withBase(`/v1/orders/${id}/receipt?language=${language}`)}>
         <input type="hidden" name="access_token" value={linkToken(id) ?? store.read().token ?? ''} />
         <button className="button second">{t('order.receipt')}</button>
       </form>
-      {details?.can_withdraw && <Withdrawal key={details.withdrawal?.declared_at} id={id} onDeclared={(next) => { setDetails(next); list.current?.focus(); }} />}
+      {details?.can_withdraw && (
+        <Withdrawal
+          key={details.withdrawal?.declared_at}
+          id={id}
+          onDeclared={(next) => {
+            setDetails(next);
+            list.current?.focus();
+          }}
+        />
+      )}
     </div>
   );
 }

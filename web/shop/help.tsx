@@ -12,10 +12,15 @@ function ClearDataButton() {
   return (
     <p role="status">
       {undoState && `${t('help.removed')} `}
-      <button className={`button ${undoState ? 'text' : 'second'}`} onClick={() => {
-        if (undoState) store.change(() => undoState);
-        setUndoState(undoState ? undefined : clearStore());
-      }}>{t(undoState ? 'help.restore' : 'help.remove')}</button>
+      <button
+        className={`button ${undoState ? 'text' : 'second'}`}
+        onClick={() => {
+          if (undoState) store.change(() => undoState);
+          setUndoState(undoState ? undefined : clearStore());
+        }}
+      >
+        {t(undoState ? 'help.restore' : 'help.remove')}
+      </button>
     </p>
   );
 }
@@ -34,7 +39,9 @@ export function Help() {
       </section>
       <section>
         <h2>{t('help.cancelling')}</h2>
-        <p>{t('help.cancel')} <LegalLinks only={['returns']} /></p>
+        <p>
+          {t('help.cancel')} <LegalLinks only={['returns']} />
+        </p>
       </section>
       <section>
         <h2>{t('help.data')}</h2>

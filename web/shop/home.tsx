@@ -7,7 +7,7 @@ import { useShop } from './shop_info';
 import { ForYou } from './suggestions';
 import type { Schema } from '../shared/schema';
 
-const HIGHLIGHTS_URL = `/v1/highlights?limit=${SECTION_BOOKS}`;  // routes.json preloads it.
+const HIGHLIGHTS_URL = `/v1/highlights?limit=${SECTION_BOOKS}`; // routes.json preloads it.
 // The new books are not last, because the list below starts with the same ones.
 const LISTS = ['picks', 'new_books', 'bestsellers'] as const;
 
@@ -20,7 +20,13 @@ async function readHighlights() {
 function Introduction() {
   const texts = useShop().shop?.introduction ?? {};
   const code = language in texts ? language : Object.keys(texts)[0];
-  return code ? <div className="introduction"><p lang={code} dir="auto">{texts[code]}</p></div> : null;
+  return code ? (
+    <div className="introduction">
+      <p lang={code} dir="auto">
+        {texts[code]}
+      </p>
+    </div>
+  ) : null;
 }
 
 export function Highlights() {
@@ -29,7 +35,14 @@ export function Highlights() {
     <>
       <Introduction />
       <ForYou />
-      {lists && LISTS.map((name) => <BookSection key={name} title={t(`home.${name}`)}>{lists[name].map((book) => <BookItem key={book.id} book={book} />)}</BookSection>)}
+      {lists &&
+        LISTS.map((name) => (
+          <BookSection key={name} title={t(`home.${name}`)}>
+            {lists[name].map((book) => (
+              <BookItem key={book.id} book={book} />
+            ))}
+          </BookSection>
+        ))}
     </>
   );
 }

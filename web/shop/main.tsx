@@ -9,26 +9,51 @@ import { LegalLinks } from './shop_info';
 import { deleteExpiredOrders, useStore } from './storage';
 import { RouteProvider, Link, navigate, useRouter, type Route } from '../shared/router';
 import { Search } from './search';
-import { LANGUAGES, language, loadLanguage, preferredLanguage, rememberLanguage, rich, t, type Language } from './messages';
+import {
+  LANGUAGES,
+  language,
+  loadLanguage,
+  preferredLanguage,
+  rememberLanguage,
+  rich,
+  t,
+  type Language,
+} from './messages';
 import { tolerateTranslation } from '../shared/translation';
 import { OrderAlerts } from './order_alerts';
 import { LOGO_URL, SHOP_NAME, withBase } from '../shared/site';
 
 // Loads a page's script on demand. Loading fails when the browser is offline or the server has a
 // newer build; in both cases the page is reloaded as soon as the server responds.
-const lazyPage = <Page extends ComponentType<any>>(select: (pages: typeof import('./purchase_pages')) => Page) => lazy(() => (
-  import('./purchase_pages').then((pages) => ({ default: select(pages) }), async () => {
-    while (!await fetch(location.href).then(({ ok }) => ok, () => false)) await new Promise((resolve) => { setTimeout(resolve, 2000); });
-    location.reload();
-    return new Promise<never>(() => {});
-  })));
+const lazyPage = <Page extends ComponentType<any>>(select: (pages: typeof import('./purchase_pages')) => Page) =>
+  lazy(() =>
+    import('./purchase_pages').then(
+      (pages) => ({ default: select(pages) }),
+      async () => {
+        while (
+          !(await fetch(location.href).then(
+            ({ ok }) => ok,
+            () => false,
+          ))
+        )
+          await new Promise((resolve) => {
+            setTimeout(resolve, 2000);
+          });
+        location.reload();
+        return new Promise<never>(() => {});
+      },
+    ),
+  );
 const Checkout = lazyPage((pages) => pages.Checkout);
 const OrderPage = lazyPage((pages) => pages.OrderPage);
 const Orders = lazyPage((pages) => pages.Orders);
 
 const NotFoundPage = () => (
   <main id="main" className="order" tabIndex={-1}>
-    <div><h1>{t('shop.no_page')}</h1><p className="lead">{rich('shop.no_page_advice', { link: <Link href="/">{t('shop.no_page_link')}</Link> })}</p></div>
+    <div>
+      <h1>{t('shop.no_page')}</h1>
+      <p className="lead">{rich('shop.no_page_advice', { link: <Link href="/">{t('shop.no_page_link')}</Link> })}</p>
+    </div>
   </main>
 );
 
@@ -40,7 +65,12 @@ class ErrorBoundary extends Component<{ children: ReactNode }, { failed: boolean
     if (!this.state.failed) return this.props.children;
     return (
       <main id="main" className="order" tabIndex={-1}>
-        <div role="alert"><h1>{t('shop.broken')}</h1><p className="lead">{t('shop.broken_advice')} <a href={location.href}>{t('shop.reload')}</a></p></div>
+        <div role="alert">
+          <h1>{t('shop.broken')}</h1>
+          <p className="lead">
+            {t('shop.broken_advice')} <a href={location.href}>{t('shop.reload')}</a>
+          </p>
+        </div>
       </main>
     );
   }
@@ -50,7 +80,7 @@ function decodeSegment(segment: string): string {
   try {
     return decodeURIComponent(segment);
   } catch {
-    return segment;  // Malformed escape, for example in a truncated link.
+    return segment; // Malformed escape, for example in a truncated link.
   }
 }
 
@@ -70,18 +100,40 @@ function Header({ path }: Route) {
   const atCheckout = path === '/cart/checkout';
   return (
     <header className="head">
-      <Link className="shop-name" href="/" translate="no">{LOGO_URL && <img className="logo" alt="" src={LOGO_URL} />}{SHOP_NAME}</Link>
+      <Link className="shop-name" href="/" translate="no">
+        {LOGO_URL && <img className="logo" alt="" src={LOGO_URL} />}
+        {SHOP_NAME}
+      </Link>
       {path !== '/' && !atCheckout && (
-        <form role="search" action={withBase('/')} onSubmit={(event) => {
-          event.preventDefault();
-          const q = new FormData(event.currentTarget).get('q')?.toString().trim();
-          navigate(q ? `/?${new URLSearchParams({ q })}` : '/');
-        }}><input type="search" name="q" aria-label={t('search.label')} placeholder={t('search.label')} maxLength={200} enterKeyHint="search" /></form>
+        <form
+          role="search"
+          action={withBase('/')}
+          onSubmit={(event) => {
+            event.preventDefault();
+            const q = new FormData(event.currentTarget).get('q')?.toString().trim();
+            navigate(q ? `/?${new URLSearchParams({ q })}` : '/');
+          }}
+        >
+          <input
+            type="search"
+            name="q"
+            aria-label={t('search.label')}
+            placeholder={t('search.label')}
+            maxLength={200}
+            enterKeyHint="search"
+          />
+        </form>
       )}
-      {atCheckout ? <nav aria-label={t('shop.back')}><Link href="/cart">{t('shop.back_to_cart')}</Link></nav> : (
+      {atCheckout ? (
+        <nav aria-label={t('shop.back')}>
+          <Link href="/cart">{t('shop.back_to_cart')}</Link>
+        </nav>
+      ) : (
         <nav aria-label={t('shop.navigation')}>
           <Link href="/orders">{t('shop.orders')}</Link>
-          <Link href="/cart">{t('shop.cart')} {count > 0 && <span className="count">{count}</span>}</Link>
+          <Link href="/cart">
+            {t('shop.cart')} {count > 0 && <span className="count">{count}</span>}
+          </Link>
         </nav>
       )}
     </header>
@@ -98,7 +150,16 @@ function LanguageSwitch({ onChange }: { onChange: () => void }) {
   return (
     <div className="languages" role="group" aria-label={t('shop.language')}>
       {(Object.keys(LANGUAGES) as Language[]).map((code) => (
-        <button key={code} className="button text" lang={code} translate="no" aria-pressed={code === language} onClick={() => choose(code)}>{LANGUAGES[code].name}</button>
+        <button
+          key={code}
+          className="button text"
+          lang={code}
+          translate="no"
+          aria-pressed={code === language}
+          onClick={() => choose(code)}
+        >
+          {LANGUAGES[code].name}
+        </button>
       ))}
       {failed && <p role="alert">{t('shop.language_failed')}</p>}
     </div>
@@ -112,13 +173,21 @@ function Shop() {
   const [shownLanguage, setShownLanguage] = useState(language);
   return (
     <RouteProvider value={route}>
-      <a className="skip" href={route.path === '/' ? '#books' : '#main'} onClick={(event) => {
-        event.preventDefault();
-        document.querySelector<HTMLElement>('#books, main')?.focus();
-      }}>{t(route.path === '/' ? 'shop.skip_to_books' : 'shop.skip_to_page')}</a>
+      <a
+        className="skip"
+        href={route.path === '/' ? '#books' : '#main'}
+        onClick={(event) => {
+          event.preventDefault();
+          document.querySelector<HTMLElement>('#books, main')?.focus();
+        }}
+      >
+        {t(route.path === '/' ? 'shop.skip_to_books' : 'shop.skip_to_page')}
+      </a>
       <Header {...route} />
       <OrderAlerts {...route} />
-      <ErrorBoundary key={`${shownLanguage} ${route.path}`}><Suspense fallback={<main id="main" aria-busy tabIndex={-1} />}>{routeToPage(route)}</Suspense></ErrorBoundary>
+      <ErrorBoundary key={`${shownLanguage} ${route.path}`}>
+        <Suspense fallback={<main id="main" aria-busy tabIndex={-1} />}>{routeToPage(route)}</Suspense>
+      </ErrorBoundary>
       <footer className="foot small soft">
         <Link href="/help">{t('help.title')}</Link>
         <Link href="/orders">{t('withdrawal.start')}</Link>
@@ -131,5 +200,8 @@ function Shop() {
 
 deleteExpiredOrders();
 tolerateTranslation();
-loadLanguage(preferredLanguage()).catch(() => { /* The shop starts in English. */ })
+loadLanguage(preferredLanguage())
+  .catch(() => {
+    /* The shop starts in English. */
+  })
   .then(() => createRoot(document.getElementById('shop')!).render(<Shop />));

@@ -9,7 +9,7 @@ import english from 'tables/messages/en.json';
 
 export type MessageKey = Exclude<keyof typeof englishFile, `static.${string}`>;
 // A text, or one text for each plural category of the language.
-type Message = string | Partial<Record<Intl.LDMLPluralRule, string>> & { other: string };
+type Message = string | (Partial<Record<Intl.LDMLPluralRule, string>> & { other: string });
 
 // Languages other than English load on demand, so that they do not enlarge the shop's script. The
 // tables (tables/make_tables.js) have no keys: their texts are in the order of KEYS.
@@ -19,7 +19,9 @@ export const LANGUAGES = {
 } satisfies Record<string, { name: string; load: () => Promise<{ default: Message[] }> }>;
 export type Language = keyof typeof LANGUAGES;
 
-const KEYS = Object.entries(namesByPrefix).flatMap(([prefix, names]) => names.split(' ').map((name) => `${prefix}.${name}`));
+const KEYS = Object.entries(namesByPrefix).flatMap(([prefix, names]) =>
+  names.split(' ').map((name) => `${prefix}.${name}`),
+);
 const byKey = (texts: Message[]) => Object.fromEntries(KEYS.map((key, index) => [key, texts[index]]));
 
 export let language: Language = 'en';
@@ -34,7 +36,10 @@ export const hasMessage = (key: string): key is MessageKey => key in messages;
 // named `count` selects the plural form and is formatted for the locale.
 function parts(key: MessageKey, values: Record<string, ReactNode>): ReactNode[] {
   const message = messages[key];
-  const text = typeof message === 'string' ? message : message[new Intl.PluralRules(language).select(Number(values.count))] ?? message.other;
+  const text =
+    typeof message === 'string'
+      ? message
+      : (message[new Intl.PluralRules(language).select(Number(values.count))] ?? message.other);
   return text.split(/\{(\w+)\}/).map((part, index) => {
     if (index % 2 === 0) return part;
     const value = values[part];
@@ -42,10 +47,12 @@ function parts(key: MessageKey, values: Record<string, ReactNode>): ReactNode[] 
   });
 }
 
-export const t = (key: MessageKey, values: Record<string, string | number | undefined> = {}): string => parts(key, values).join('');
+export const t = (key: MessageKey, values: Record<string, string | number | undefined> = {}): string =>
+  parts(key, values).join('');
 
 // Like t(), for values that are elements, such as links.
-export const rich = (key: MessageKey, values: Record<string, ReactNode>): ReactNode => createElement(Fragment, null, ...parts(key, values));
+export const rich = (key: MessageKey, values: Record<string, ReactNode>): ReactNode =>
+  createElement(Fragment, null, ...parts(key, values));
 
 // ---- Choice of language ----
 
@@ -58,14 +65,18 @@ export function preferredLanguage(): Language {
   let chosen: string | null = null;
   try {
     chosen = localStorage.getItem(STORAGE_KEY);
-  } catch { /* Storage is blocked. */ }
+  } catch {
+    /* Storage is blocked. */
+  }
   return [chosen, ...browserLocales.map((locale) => locale.language)].find(isLanguage) ?? 'en';
 }
 
 export function rememberLanguage(chosen: Language) {
   try {
     localStorage.setItem(STORAGE_KEY, chosen);
-  } catch { /* Storage is blocked or full, so the choice lasts until the page is closed. */ }
+  } catch {
+    /* Storage is blocked or full, so the choice lasts until the page is closed. */
+  }
 }
 
 let requested: Language;
@@ -75,7 +86,7 @@ let requested: Language;
 export async function loadLanguage(next: Language) {
   requested = next;
   const file = await LANGUAGES[next].load();
-  if (requested !== next) return;  // The shopper has chosen another language in the meantime.
+  if (requested !== next) return; // The shopper has chosen another language in the meantime.
   messages = byKey(file.default);
   language = next;
   setLocaleLanguage(next);

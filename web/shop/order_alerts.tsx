@@ -9,14 +9,20 @@ import { Link, type Route } from '../shared/router';
 const CHECKOUT = '/cart/checkout';
 
 const Alert = ({ message, link, href = CHECKOUT }: { message: MessageKey; link: MessageKey; href?: string }) => (
-  <aside className="meanwhile" aria-label={t('order.title')}><p className="notice wait" role="alert"><span>{t(message)}</span> <Link href={href}>{t(link)}</Link></p></aside>
+  <aside className="meanwhile" aria-label={t('order.title')}>
+    <p className="notice wait" role="alert">
+      <span>{t(message)}</span> <Link href={href}>{t(link)}</Link>
+    </p>
+  </aside>
 );
 
 // Resolves the pending submit attempt and polls all unfinished orders, except the one that the
 // current order page already tracks.
 function useOutcomes(path: string) {
   const { cart, placed } = useStore();
-  useEffect(() => { if (cart?.press) resolveAttempt(cart.key, cart.press.id); }, [cart?.press?.id]);
+  useEffect(() => {
+    if (cart?.press) resolveAttempt(cart.key, cart.press.id);
+  }, [cart?.press?.id]);
   const unfinished = placed.filter(({ id, items }) => items && path !== `/orders/${id}`).map(({ id }) => id);
   useEffect(() => {
     const stop = new AbortController();
@@ -30,19 +36,39 @@ export function OrderAlerts({ path }: Route) {
   useOutcomes(path);
   const unseen = placed.filter((order) => order.unseen);
   const shown = unseen.find(({ id }) => path === `/orders/${id}`);
-  useEffect(() => { if (shown) markSeen(shown.id); }, [shown]);
+  useEffect(() => {
+    if (shown) markSeen(shown.id);
+  }, [shown]);
   const unpaid = placed.find(({ id, awaitsPayment }) => awaitsPayment && path !== `/orders/${id}`);
   // The checkout shows the same message if the order is that of its cart.
-  if (unpaid) return path === CHECKOUT && unpaid.key === cart?.key ? null : <Alert message="alert.unpaid" link="alert.pay_or_cancel" href={`/orders/${unpaid.id}`} />;
+  if (unpaid)
+    return path === CHECKOUT && unpaid.key === cart?.key ? null : (
+      <Alert message="alert.unpaid" link="alert.pay_or_cancel" href={`/orders/${unpaid.id}`} />
+    );
   const order = unseen.find((candidate) => candidate !== shown);
   const isLatest = order === placed[0];
-  if (order && !order.key) return <Alert message={isLatest ? 'alert.failed' : 'alert.earlier_failed'} link="alert.see_why" href={`/orders/${order.id}`} />;
-  if (order) return <Alert message={isLatest ? 'alert.arrived' : 'alert.earlier_arrived'} link="alert.see_order" href={`/orders/${order.id}`} />;
+  if (order && !order.key)
+    return (
+      <Alert
+        message={isLatest ? 'alert.failed' : 'alert.earlier_failed'}
+        link="alert.see_why"
+        href={`/orders/${order.id}`}
+      />
+    );
+  if (order)
+    return (
+      <Alert
+        message={isLatest ? 'alert.arrived' : 'alert.earlier_arrived'}
+        link="alert.see_order"
+        href={`/orders/${order.id}`}
+      />
+    );
   if (path === CHECKOUT) return null;
   if (isSending(cart?.press)) return <Alert message="alert.other_tab" link="alert.see_or_stop" />;
   if (cart?.press) return <Alert message="alert.unconfirmed" link="alert.see_sent" />;
   if (!cart?.untold) return null;
   if (cart.untold.code === 'order_lost') return <Alert message="alert.lost" link="alert.see_advice" />;
-  if (['perhaps', ...EARLIER_ORDER_CODES].includes(cart.untold.code)) return <Alert message="alert.perhaps" link="alert.find_out" />;
+  if (['perhaps', ...EARLIER_ORDER_CODES].includes(cart.untold.code))
+    return <Alert message="alert.perhaps" link="alert.find_out" />;
   return <Alert message="alert.not_placed" link="alert.see_why" />;
 }

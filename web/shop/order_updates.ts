@@ -10,7 +10,12 @@ const OFFLINE_DELAY_MS = 2000;
 const TERMINAL_STATUSES: Status[] = ['completed', 'failed', 'rejected', 'canceled'];
 export const isTerminal = ({ status }: Order) => TERMINAL_STATUSES.includes(status);
 
-interface OrderListener { onOrder: (order: Order) => void; onConnected: () => void; onDisconnected: () => void; onNotFound: () => void }
+interface OrderListener {
+  onOrder: (order: Order) => void;
+  onConnected: () => void;
+  onDisconnected: () => void;
+  onNotFound: () => void;
+}
 
 // Long-polls the order until it reaches a terminal state. Returns a function that stops polling.
 function poll(id: string, listener: OrderListener): () => void {
@@ -20,7 +25,11 @@ function poll(id: string, listener: OrderListener): () => void {
   const pollOnce = async () => {
     const startedMs = performance.now();
     try {
-      const response = await orderRequest<Order>(id, `/v1/orders/${encodeURIComponent(id)}`, { headers: etag ? { 'If-None-Match': etag } : {}, waitSeconds: etag ? LONG_POLL_SECONDS : 0, signal: controller.signal });
+      const response = await orderRequest<Order>(id, `/v1/orders/${encodeURIComponent(id)}`, {
+        headers: etag ? { 'If-None-Match': etag } : {},
+        waitSeconds: etag ? LONG_POLL_SECONDS : 0,
+        signal: controller.signal,
+      });
       etag = response.etag ?? etag;
       listener.onConnected();
       if (response.body) listener.onOrder(response.body);
@@ -30,7 +39,7 @@ function poll(id: string, listener: OrderListener): () => void {
     } catch (error) {
       if (controller.signal.aborted) return;
       if (isPermanent(error)) return listener.onNotFound();
-      etag = null;  // The next request does not wait, so it needs no stream slot.
+      etag = null; // The next request does not wait, so it needs no stream slot.
       if (!(error instanceof Problem && error.status === 429)) listener.onDisconnected();
       retryTimer = window.setTimeout(pollOnce, RETRY_MS);
     }
@@ -47,7 +56,7 @@ function poll(id: string, listener: OrderListener): () => void {
 // another response unless it is older than the current one.
 export function useOrder(id: string) {
   const [order, setOrder] = useState<Order | 'not_found'>();
-  const { token } = useStore();  // Decides whether the server returns the details.
+  const { token } = useStore(); // Decides whether the server returns the details.
   const [offline, setOffline] = useState(false);
   const applyOrder = (next: Order) => {
     setOrder((previous) => (typeof previous === 'object' && previous.version > next.version ? previous : next));
@@ -71,7 +80,9 @@ export function useOrder(id: string) {
         listener.onConnected();
         applyOrder(next);
       },
-      onDisconnected: () => { offlineTimer ||= window.setTimeout(() => setOffline(true), OFFLINE_DELAY_MS); },
+      onDisconnected: () => {
+        offlineTimer ||= window.setTimeout(() => setOffline(true), OFFLINE_DELAY_MS);
+      },
       onNotFound: () => setOrder('not_found'),
     };
     const reconnect = () => {

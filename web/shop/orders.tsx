@@ -14,10 +14,23 @@ import { useShop } from './shop_info';
 const PAGE_SIZE = 10;
 
 // CSS class by order status.
-const TONES: Partial<Record<ReturnType<typeof stageOf>, string>> = { completed: 'good', partly_shipped: 'good', shipped: 'good', awaiting_payment: 'wait', in_review: 'wait', needs_attention: 'wait', failed: 'bad', rejected: 'bad', canceled: 'over' };
+const TONES: Partial<Record<ReturnType<typeof stageOf>, string>> = {
+  completed: 'good',
+  partly_shipped: 'good',
+  shipped: 'good',
+  awaiting_payment: 'wait',
+  in_review: 'wait',
+  needs_attention: 'wait',
+  failed: 'bad',
+  rejected: 'bad',
+  canceled: 'over',
+};
 
 type ListedOrder = Schema<'CustomerOrder'> | Order;
-interface Page { items: ListedOrder[]; next_cursor: string | null }
+interface Page {
+  items: ListedOrder[];
+  next_cursor: string | null;
+}
 
 // Fetches one page of orders by link or customer token. Without a token, or if the server rejects the
 // request, falls back to the order ids stored in this browser; the cursor is then a numeric offset,
@@ -26,7 +39,10 @@ async function readOrders(cursor: string | null): Promise<Page> {
   const { token, placed } = store.read();
   if ((token || linkToken()) && !/^\d+$/.test(cursor ?? '')) {
     try {
-      const { body } = await orderRequest<Schema<'CustomerOrderPage'>>(undefined, `/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE_SIZE}`, ...cursor && { cursor } })}`);
+      const { body } = await orderRequest<Schema<'CustomerOrderPage'>>(
+        undefined,
+        `/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE_SIZE}`, ...(cursor && { cursor }) })}`,
+      );
       return body;
     } catch (error) {
       if (!isPermanent(error)) throw error;
@@ -37,8 +53,15 @@ async function readOrders(cursor: string | null): Promise<Page> {
     if (isPermanent(error)) return undefined;
     throw error;
   };
-  const orders = await Promise.all(placed.slice(from, from + PAGE_SIZE).map(({ id }) => apiRequest<Order>(`/v1/orders/${id}`).then(({ body }) => body, ignoreClientError)));
-  return { items: orders.flatMap((order) => order ?? []), next_cursor: placed.length > from + PAGE_SIZE ? `${from + PAGE_SIZE}` : null };
+  const orders = await Promise.all(
+    placed
+      .slice(from, from + PAGE_SIZE)
+      .map(({ id }) => apiRequest<Order>(`/v1/orders/${id}`).then(({ body }) => body, ignoreClientError)),
+  );
+  return {
+    items: orders.flatMap((order) => order ?? []),
+    next_cursor: placed.length > from + PAGE_SIZE ? `${from + PAGE_SIZE}` : null,
+  };
 }
 
 function Entry({ order }: { order: ListedOrder }) {
@@ -47,18 +70,43 @@ function Entry({ order }: { order: ListedOrder }) {
   const lines = order.lines ?? [];
   const [authors, setAuthors] = useState<string[][]>();
   useEffect(() => {
-    Promise.all(lines.slice(0, 4).map(({ book_id }) => readBook(book_id).then((book) => book.authors, () => []))).then(setAuthors);
+    Promise.all(
+      lines.slice(0, 4).map(({ book_id }) =>
+        readBook(book_id).then(
+          (book) => book.authors,
+          () => [],
+        ),
+      ),
+    ).then(setAuthors);
   }, [id]);
   return (
     <li>
-      {authors ? <Covers books={lines.slice(0, 4).map(({ book_id, title }, i) => ({ id: book_id, title, authors: authors[i] }))} /> : <div className="standing" />}
+      {authors ? (
+        <Covers
+          books={lines.slice(0, 4).map(({ book_id, title }, i) => ({ id: book_id, title, authors: authors[i] }))}
+        />
+      ) : (
+        <div className="standing" />
+      )}
       <div>
-        <h2><Link href={`/orders/${id}`}>{formatDate(created_at)}</Link></h2>
-        <p className="small soft">{t('order.number')} {orderNumber(id)}</p>
+        <h2>
+          <Link href={`/orders/${id}`}>{formatDate(created_at)}</Link>
+        </h2>
+        <p className="small soft">
+          {t('order.number')} {orderNumber(id)}
+        </p>
         {'damaged' in order && <p>{t('orders.damaged')}</p>}
-        <p className="small">{lines.map(({ title, condition }, i) => [i > 0 && ', ', <Title key={i} title={title} />, conditionText(condition) && ` (${conditionText(condition)})`])}</p>
+        <p className="small">
+          {lines.map(({ title, condition }, i) => [
+            i > 0 && ', ',
+            <Title key={i} title={title} />,
+            conditionText(condition) && ` (${conditionText(condition)})`,
+          ])}
+        </p>
       </div>
-      <p className={`state ${TONES[status] ?? ''}`}>{t(`orders.status.${status === 'submitting' ? 'received' : status}`)}</p>
+      <p className={`state ${TONES[status] ?? ''}`}>
+        {t(`orders.status.${status === 'submitting' ? 'received' : status}`)}
+      </p>
       <p className="number">{order.totals && money(order.totals.grand)}</p>
     </li>
   );
@@ -70,13 +118,13 @@ async function requestLink(email: string) {
 }
 
 export function Orders() {
-  useShop();  // Renders again when the shop's time zone is known.
+  useShop(); // Renders again when the shop's time zone is known.
   const [page, setPage] = useState<Page>();
   const [offline, setOffline] = useState(false);
   const { cart, placed } = useStore();
-  const route = useRoute();  // Changes when a link is opened in a tab that already shows this page.
+  const route = useRoute(); // Changes when a link is opened in a tab that already shows this page.
   useTitle(t('orders.title'));
-  const lastRequest = useRef(0);  // Responses to earlier requests are discarded.
+  const lastRequest = useRef(0); // Responses to earlier requests are discarded.
   const loadMore = async (previous: Page) => {
     const request = ++lastRequest.current;
     const next = await readOrders(previous.next_cursor).catch(() => undefined);
@@ -89,7 +137,8 @@ export function Orders() {
     adoptLink();
     let retryTimer = 0;
     const loadFirstPage = async () => {
-      if (await loadMore({ items: [], next_cursor: null }) === 'failed') retryTimer = window.setTimeout(loadFirstPage, 3000);
+      if ((await loadMore({ items: [], next_cursor: null })) === 'failed')
+        retryTimer = window.setTimeout(loadFirstPage, 3000);
     };
     loadFirstPage();
     return () => {
@@ -100,17 +149,47 @@ export function Orders() {
   return (
     <main id="main" className="orders" tabIndex={-1} aria-busy={!page}>
       <h1>{t('orders.title')}</h1>
-      {offline && <p className="notice wait" role="status"><span>{t('notice.offline.summary')}</span> {t('orders.offline')}</p>}
-      {linkExpired && <p className="notice wait" role="alert">{t('orders.link.expired')}</p>}
-      {page && page.items.length > 0 && <ul>{page.items.map((order) => <Entry key={order.id} order={order} />)}</ul>}
-      {page?.next_cursor && <button className="button second" onClick={() => loadMore(page)}>{t('orders.older')}</button>}
+      {offline && (
+        <p className="notice wait" role="status">
+          <span>{t('notice.offline.summary')}</span> {t('orders.offline')}
+        </p>
+      )}
+      {linkExpired && (
+        <p className="notice wait" role="alert">
+          {t('orders.link.expired')}
+        </p>
+      )}
+      {page && page.items.length > 0 && (
+        <ul>
+          {page.items.map((order) => (
+            <Entry key={order.id} order={order} />
+          ))}
+        </ul>
+      )}
+      {page?.next_cursor && (
+        <button className="button second" onClick={() => loadMore(page)}>
+          {t('orders.older')}
+        </button>
+      )}
       {page && !page.items.length && !cart?.press && (
         <div className="empty">
           <p>{t('orders.empty')}</p>
-          <Link className="button" href="/">{t('cart.find_book')}</Link>
+          <Link className="button" href="/">
+            {t('cart.find_book')}
+          </Link>
         </div>
       )}
-      {page && <SendForm intro={t('orders.link.text')} label={t('checkout.email')} button={t('orders.link.send')} send={requestLink} type="email" autoComplete="email" required />}
+      {page && (
+        <SendForm
+          intro={t('orders.link.text')}
+          label={t('checkout.email')}
+          button={t('orders.link.send')}
+          send={requestLink}
+          type="email"
+          autoComplete="email"
+          required
+        />
+      )}
     </main>
   );
 }

@@ -7,16 +7,20 @@ import { quoteRequest } from './request';
 import type { Line } from './storage';
 import type { useLines } from './cart_lines';
 
-const TYPING_MS = 150;  // Delay before a request, because a region can be typed.
+const TYPING_MS = 150; // Delay before a request, because a region can be typed.
 const RETRY_MS = 3000;
-const READING_MS = 500;  // How long a new total is shown before it can be ordered.
+const READING_MS = 500; // How long a new total is shown before it can be ordered.
 
 // The outcome of the request that `inputs` identifies. Has neither member if there was no response.
-interface Result { inputs: string; quote?: Quote; problem?: Problem }
+interface Result {
+  inputs: string;
+  quote?: Quote;
+  problem?: Problem;
+}
 
 // Returns the code of the error about the voucher, if there is one.
-export const voucherErrorOf = ({ code, errors }: Pick<Problem, 'code' | 'errors'>) => (
-  code === 'too_many_voucher_tries' ? code : errors.find(({ pointer }) => pointer === '/voucher')?.code);
+export const voucherErrorOf = ({ code, errors }: Pick<Problem, 'code' | 'errors'>) =>
+  code === 'too_many_voucher_tries' ? code : errors.find(({ pointer }) => pointer === '/voucher')?.code;
 
 // Removes the voucher from the order. Its code stays in the field, with the error.
 export function dropVoucher(form: Form, code: string) {
@@ -47,7 +51,13 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
   // Only on request of the server, because each keystroke in the postal code then needs a new quote.
   const [withPostalCode, setWithPostalCode] = useState(false);
   const returnCount = useReturnCount();
-  const inputsOf = (values: Values) => JSON.stringify([quoteRequest(values, lines, withPostalCode), lines.map(({ book }) => book?.price), renewals, returnCount]);
+  const inputsOf = (values: Values) =>
+    JSON.stringify([
+      quoteRequest(values, lines, withPostalCode),
+      lines.map(({ book }) => book?.price),
+      renewals,
+      returnCount,
+    ]);
   const inputs = inputsOf(form.values);
   const body = quoteRequest(form.values, lines, withPostalCode);
   const needed = Boolean(body.shipping_address.country) && body.items.length > 0;
@@ -59,7 +69,8 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
       if (stop.signal.aborted) return;
       const problem = error instanceof Problem ? error : undefined;
       const concerns = (prefix: string) => problem?.errors.some(({ pointer }) => pointer.startsWith(prefix));
-      const voucherError = body.voucher && problem && (problem.code === 'total_below_minimum' ? problem.code : voucherErrorOf(problem));
+      const voucherError =
+        body.voucher && problem && (problem.code === 'total_below_minimum' ? problem.code : voucherErrorOf(problem));
       if (voucherError) return dropVoucher(form, voucherError);
       if (body.shipping_class && concerns('/shipping_class')) return form.set('shipping_class', '');
       if (!withPostalCode && concerns('/shipping_address/postal_code')) return setWithPostalCode(true);
@@ -68,8 +79,10 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
       setResult({ inputs });
       timer = window.setTimeout(request, RETRY_MS);
     };
-    const request = () => apiRequest<Quote>('/v1/quotes', { method: 'POST', body, signal: stop.signal })
-      .then((response) => { if (!stop.signal.aborted) setResult({ inputs, quote: response.body }); }, onError);
+    const request = () =>
+      apiRequest<Quote>('/v1/quotes', { method: 'POST', body, signal: stop.signal }).then((response) => {
+        if (!stop.signal.aborted) setResult({ inputs, quote: response.body });
+      }, onError);
     let timer = window.setTimeout(request, result ? TYPING_MS : 0);
     return () => {
       stop.abort();
@@ -81,7 +94,8 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
   const { quote, problem } = current ?? {};
   const wasShown = useWasShown(quote && JSON.stringify(quote.totals.grand));
   return {
-    quote, problem,
+    quote,
+    problem,
     shown: needed ? result?.quote : undefined,
     pending: needed && !problem && !wasShown,
     offline: current !== undefined && !quote && !problem,
@@ -91,7 +105,8 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
 }
 
 // Returns the lines with the quote's prices, which are newer than those of the books.
-export const withQuotedPrices = (lines: Line[], quote?: Quote): Line[] => lines.map((line) => {
-  const price = quote?.lines.find(({ book_id }) => book_id === line.item.book_id)?.unit_price;
-  return price && line.book ? { ...line, book: { ...line.book, price } } : line;
-});
+export const withQuotedPrices = (lines: Line[], quote?: Quote): Line[] =>
+  lines.map((line) => {
+    const price = quote?.lines.find(({ book_id }) => book_id === line.item.book_id)?.unit_price;
+    return price && line.book ? { ...line, book: { ...line.book, price } } : line;
+  });

@@ -10,8 +10,20 @@ export function RecipientFacts({ to = [], country, email }: Recipient) {
   const parts = country ? [...to, countryName(country)] : to;
   return (
     <>
-      {parts.length > 0 && <><dt>{t('order.goes_to')}</dt><dd translate="no">{parts.map((part, i) => [i > 0 && ', ', <bdi key={i}>{part}</bdi>])}</dd></>}
-      {email && <><dt>{t('checkout.email')}</dt><dd translate="no"><bdi>{email}</bdi></dd></>}
+      {parts.length > 0 && (
+        <>
+          <dt>{t('order.goes_to')}</dt>
+          <dd translate="no">{parts.map((part, i) => [i > 0 && ', ', <bdi key={i}>{part}</bdi>])}</dd>
+        </>
+      )}
+      {email && (
+        <>
+          <dt>{t('checkout.email')}</dt>
+          <dd translate="no">
+            <bdi>{email}</bdi>
+          </dd>
+        </>
+      )}
     </>
   );
 }

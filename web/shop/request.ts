@@ -17,30 +17,45 @@ export const billingSameAsShipping = (values: Values) => values.same !== 'no';
 // ---- Form to request ----
 
 // Converts the characters of an input method as the server does (base::clean_code).
-const emailOf = (values: Values) => withAsciiDigits(values['/customer/email'] ?? '').replaceAll('。', '.').trim();
+const emailOf = (values: Values) =>
+  withAsciiDigits(values['/customer/email'] ?? '')
+    .replaceAll('。', '.')
+    .trim();
 
 function addressAt(values: Values, prefix: string): Values {
   const country = values[`${prefix}/country`];
-  const fields = addressForm(country).flat().map(({ name, regions }) => {
-    const value = (values[`${prefix}/${name}`] ?? '').trim();
-    // Drop a region left over from another country.
-    return [name, regions && !regions.includes(value) ? '' : value];
-  });
+  const fields = addressForm(country)
+    .flat()
+    .map(({ name, regions }) => {
+      const value = (values[`${prefix}/${name}`] ?? '').trim();
+      // Drop a region left over from another country.
+      return [name, regions && !regions.includes(value) ? '' : value];
+    });
   return { ...Object.fromEntries(fields.filter(([, value]) => value)), country };
 }
 
-const itemsOf = (lines: Line[]) => lines.filter(({ quantity }) => quantity > 0).map(({ item, quantity }) => ({ book_id: item.book_id, quantity }));
+const itemsOf = (lines: Line[]) =>
+  lines.filter(({ quantity }) => quantity > 0).map(({ item, quantity }) => ({ book_id: item.book_id, quantity }));
 
 // Has only what affects the price, so that typing the rest of the address needs no new quote.
 export function quoteRequest(values: Values, lines: Line[], withPostalCode: boolean) {
   const { country, region, postal_code } = addressAt(values, SHIPPING);
   const shipping_address = { country, region, postal_code: withPostalCode ? postal_code : undefined };
-  return { items: itemsOf(lines), shipping_address, shipping_class: values.shipping_class || undefined, voucher: values.voucher || undefined };
+  return {
+    items: itemsOf(lines),
+    shipping_address,
+    shipping_class: values.shipping_class || undefined,
+    voucher: values.voucher || undefined,
+  };
 }
 
 export function billingOf(values: Values): Billing {
   const same = billingSameAsShipping(values);
-  return { name: values[same ? `${SHIPPING}/name` : '/customer/name']?.trim(), email: emailOf(values), address: addressAt(values, same ? SHIPPING : BILLING) };
+  return {
+    name: values[same ? `${SHIPPING}/name` : '/customer/name']?.trim(),
+    email: emailOf(values),
+    address: addressAt(values, same ? SHIPPING : BILLING),
+  };
 }
 
 // `quote` is the one on screen. Without a `method`, the request has the sandbox's card details.
@@ -50,9 +65,18 @@ export function buildRequest(values: Values, lines: Line[], quote: Quote, method
     items: itemsOf(lines),
     customer,
     billing_address: address,
-    ...!billingSameAsShipping(values) && { shipping_address: { ...addressAt(values, SHIPPING), name: values[`${SHIPPING}/name`]?.trim() } },
-    ...method ? { payment: { method: method.id } }
-      : { card: { number: digitsOf(values['/card/number']), cvc: digitsOf(values['/card/cvc']), ...parseExpiry(values['/card/expiry']) } },
+    ...(!billingSameAsShipping(values) && {
+      shipping_address: { ...addressAt(values, SHIPPING), name: values[`${SHIPPING}/name`]?.trim() },
+    }),
+    ...(method
+      ? { payment: { method: method.id } }
+      : {
+          card: {
+            number: digitsOf(values['/card/number']),
+            cvc: digitsOf(values['/card/cvc']),
+            ...parseExpiry(values['/card/expiry']),
+          },
+        }),
     shipping_class: quote.shipping_class,
     voucher: quote.voucher,
     expected_total: quote.totals.grand,
@@ -70,7 +94,9 @@ export function recipientOf(values: Values): Recipient {
 // Billing errors go to the shipping fields while the two addresses are the same.
 export function fieldOf(pointer: string, values: Values): string {
   const name = pointer.replace(/expiry_(month|year)$/, 'expiry');
-  return billingSameAsShipping(values) ? name.replace(BILLING, SHIPPING).replace('/customer/name', `${SHIPPING}/name`) : name;
+  return billingSameAsShipping(values)
+    ? name.replace(BILLING, SHIPPING).replace('/customer/name', `${SHIPPING}/name`)
+    : name;
 }
 
 // Returns the first error message for each field, using the labels of the address's country.
@@ -80,16 +106,25 @@ export function fieldMessages(errors: FieldError[], values: Values): Values {
   for (const error of errors) {
     const name = fieldOf(error.pointer, values);
     const [, prefix, part] = name.split('/');
-    const field = prefix.endsWith('_address') ? addressForm(values[`/${prefix}/country`]).flat().find((candidate) => candidate.name === part) : undefined;
+    const field = prefix.endsWith('_address')
+      ? addressForm(values[`/${prefix}/country`])
+          .flat()
+          .find((candidate) => candidate.name === part)
+      : undefined;
     messages[name] ??= fieldMessage(name, error.code, { label: field?.label, example: field?.example, cvc });
   }
   return messages;
 }
 
-const toFieldErrors = (codes: Record<string, string>): FieldError[] => Object.entries(codes).map(([pointer, code]) => ({ pointer, code }));
+const toFieldErrors = (codes: Record<string, string>): FieldError[] =>
+  Object.entries(codes).map(([pointer, code]) => ({ pointer, code }));
 
 const cardErrors = (values: Values) =>
-  validateCard({ number: values['/card/number'] ?? '', expiry: values['/card/expiry'] ?? '', cvc: values['/card/cvc'] ?? '' });
+  validateCard({
+    number: values['/card/number'] ?? '',
+    expiry: values['/card/expiry'] ?? '',
+    cvc: values['/card/cvc'] ?? '',
+  });
 
 // Adds locally detected card errors to address and customer errors. The server validates the card
 // only once those are valid, and the shopper should see all errors at once.
@@ -102,12 +137,18 @@ export function withCardErrors(errors: FieldError[], values: Values): FieldError
 // required fields are filled and the server can validate the card, if the form has one. `sendsCard`: the
 // server will receive the card's details.
 export function validateLocally(fields: HTMLFormControlsCollection, values: Values, sendsCard: boolean): FieldError[] {
-  const empty = [...fields].filter((field) => field instanceof HTMLInputElement || field instanceof HTMLSelectElement)
-    .filter(({ required, value }) => required && !value.trim()).map(({ name }) => ({ pointer: name, code: 'required' }));
+  const empty = [...fields]
+    .filter((field) => field instanceof HTMLInputElement || field instanceof HTMLSelectElement)
+    .filter(({ required, value }) => required && !value.trim())
+    .map(({ name }) => ({ pointer: name, code: 'required' }));
   const email = emailOf(values);
-  if (!empty.length && (sendsCard ? parseExpiry(values['/card/expiry'] ?? '') : !Object.keys(cardErrors(values)).length)) return [];
+  if (
+    !empty.length &&
+    (sendsCard ? parseExpiry(values['/card/expiry'] ?? '') : !Object.keys(cardErrors(values)).length)
+  )
+    return [];
   const codes = {
-    ...email && !/.@[^@]+\.[^@]+$/.test(email) && { '/customer/email': 'invalid' },
+    ...(email && !/.@[^@]+\.[^@]+$/.test(email) && { '/customer/email': 'invalid' }),
     ...cardErrors(values),
   };
   return [...empty, ...toFieldErrors(codes)];

@@ -11,7 +11,7 @@ import { BookItem, BookGrid } from './components';
 import { navigate, useRoute, useTitle } from '../shared/router';
 import { SORTS, activeFilters, searchUrl, buildQuery, type QueryProps } from './search_query';
 
-const DEBOUNCE_MS = 50;  // Keystrokes closer together than this cause one search.
+const DEBOUNCE_MS = 50; // Keystrokes closer together than this cause one search.
 
 // ---- Search box ----
 
@@ -24,7 +24,10 @@ function useSearchText(q: string, paused: boolean) {
     if (paused || typed.trim() === urlText.current) return;
     const timer = setTimeout(() => {
       urlText.current = typed.trim();
-      navigate(searchUrl(buildQuery(new URLSearchParams(location.search), { q: typed })), { same: true, replace: true });
+      navigate(searchUrl(buildQuery(new URLSearchParams(location.search), { q: typed })), {
+        same: true,
+        replace: true,
+      });
     }, DEBOUNCE_MS);
     return () => clearTimeout(timer);
   }, [typed, paused]);
@@ -36,22 +39,52 @@ function useSearchText(q: string, paused: boolean) {
   return [typed, setTyped] as const;
 }
 
-function SearchBox({ page, offline, onEnter, ...queryProps }: QueryProps & { page?: BookPage; offline: boolean; onEnter: () => void }) {
+function SearchBox({
+  page,
+  offline,
+  onEnter,
+  ...queryProps
+}: QueryProps & { page?: BookPage; offline: boolean; onEnter: () => void }) {
   // Text that an input method is still composing is not a query yet. On-screen keyboards are exempt,
   // because they compose every word in every script.
   const [composing, setComposing] = useState(false);
-  const [typed, setTyped] = useSearchText(queryProps.query.get('q') ?? '', composing && !matchMedia('(pointer: coarse)').matches);
+  const [typed, setTyped] = useSearchText(
+    queryProps.query.get('q') ?? '',
+    composing && !matchMedia('(pointer: coarse)').matches,
+  );
   const id = useId();
-  const count = page && (page.did_you_mean ? t('search.count_for', { books: formatResultCount(page), query: page.did_you_mean }) : formatResultCount(page));
+  const count =
+    page &&
+    (page.did_you_mean
+      ? t('search.count_for', { books: formatResultCount(page), query: page.did_you_mean })
+      : formatResultCount(page));
   return (
-    <form className="search" role="search" onSubmit={(event) => {
-      event.preventDefault();
-      onEnter();
-    }}>
-      <h1><label htmlFor={id}>{t('search.label')}</label></h1>
-      <input type="search" id={id} name="q" placeholder={t('search.placeholder')} maxLength={200} autoComplete="off" autoCapitalize="off"
-        spellCheck={false} enterKeyHint="search" value={typed} onChange={({ target }) => setTyped(target.value)}
-        onCompositionStart={() => setComposing(true)} onCompositionEnd={() => setComposing(false)} />
+    <form
+      className="search"
+      role="search"
+      onSubmit={(event) => {
+        event.preventDefault();
+        onEnter();
+      }}
+    >
+      <h1>
+        <label htmlFor={id}>{t('search.label')}</label>
+      </h1>
+      <input
+        type="search"
+        id={id}
+        name="q"
+        placeholder={t('search.placeholder')}
+        maxLength={200}
+        autoComplete="off"
+        autoCapitalize="off"
+        spellCheck={false}
+        enterKeyHint="search"
+        value={typed}
+        onChange={({ target }) => setTyped(target.value)}
+        onCompositionStart={() => setComposing(true)}
+        onCompositionEnd={() => setComposing(false)}
+      />
       <p className="small">
         <span role="status">{offline ? t(page ? 'search.offline_previous' : 'shop.offline') : count}</span>
         <ActiveFilters {...queryProps} />
@@ -67,9 +100,21 @@ function SortControl({ query }: QueryProps) {
   return (
     <div className="field sort small">
       <label htmlFor={id}>{t('sort.label')}</label>
-      <select id={id} value={query.get('sort') ?? ''} onChange={({ target }) => navigate(searchUrl(buildQuery(query, { sort: target.value })), { same: true, replace: true })}>
-        <option value="">{t(query.has('q') ? 'sort.relevance' : query.has('series') ? 'sort.volume' : 'sort.featured')}</option>
-        {[...SORTS].map(([value, label]) => <option key={value} value={value}>{t(label)}</option>)}
+      <select
+        id={id}
+        value={query.get('sort') ?? ''}
+        onChange={({ target }) =>
+          navigate(searchUrl(buildQuery(query, { sort: target.value })), { same: true, replace: true })
+        }
+      >
+        <option value="">
+          {t(query.has('q') ? 'sort.relevance' : query.has('series') ? 'sort.volume' : 'sort.featured')}
+        </option>
+        {[...SORTS].map(([value, label]) => (
+          <option key={value} value={value}>
+            {t(label)}
+          </option>
+        ))}
       </select>
     </div>
   );
@@ -79,25 +124,47 @@ function Results({ page, queryText, loadMore }: { page: BookPage; queryText: str
   const [failedPage, setFailedPage] = useState<BookPage>();
   const container = useRef<HTMLDivElement>(null);
   const focusIndex = useRef<number>();
-  useEffect(() => { focusIndex.current = undefined; }, [queryText]);  // The shopper is typing again.
-  useEffect(() => {  // After "Show more", focus the first new book.
-    if (focusIndex.current !== undefined) container.current?.querySelectorAll<HTMLElement>('.book a')[focusIndex.current]?.focus();
+  useEffect(() => {
+    focusIndex.current = undefined;
+  }, [queryText]); // The shopper is typing again.
+  useEffect(() => {
+    // After "Show more", focus the first new book.
+    if (focusIndex.current !== undefined)
+      container.current?.querySelectorAll<HTMLElement>('.book a')[focusIndex.current]?.focus();
     focusIndex.current = undefined;
   }, [page.items.length]);
-  const [matches, related] = [false, true].map((wanted) => page.items.filter((book) => Boolean(book.related) === wanted).map((book) => <BookItem key={book.id} book={book} />));
+  const [matches, related] = [false, true].map((wanted) =>
+    page.items.filter((book) => Boolean(book.related) === wanted).map((book) => <BookItem key={book.id} book={book} />),
+  );
   return (
     <div ref={container}>
       <BookGrid>{matches}</BookGrid>
-      {related.length > 0 && <section className="related" aria-label={t('search.related')}><h2>{t('search.related')}</h2><BookGrid>{related}</BookGrid></section>}
-      {page.next_cursor && <button className="button second" onClick={() => {
-        focusIndex.current = page.items.length;
-        setFailedPage(undefined);
-        loadMore().catch(() => {
-          focusIndex.current = undefined;
-          setFailedPage(page);
-        });
-      }}>{t('search.show_more')}</button>}
-      {failedPage === page && <p className="more-failed" role="alert">{t('search.more_failed')}</p>}
+      {related.length > 0 && (
+        <section className="related" aria-label={t('search.related')}>
+          <h2>{t('search.related')}</h2>
+          <BookGrid>{related}</BookGrid>
+        </section>
+      )}
+      {page.next_cursor && (
+        <button
+          className="button second"
+          onClick={() => {
+            focusIndex.current = page.items.length;
+            setFailedPage(undefined);
+            loadMore().catch(() => {
+              focusIndex.current = undefined;
+              setFailedPage(page);
+            });
+          }}
+        >
+          {t('search.show_more')}
+        </button>
+      )}
+      {failedPage === page && (
+        <p className="more-failed" role="alert">
+          {t('search.more_failed')}
+        </p>
+      )}
     </div>
   );
 }
@@ -108,7 +175,13 @@ function useCurrency(query: URLSearchParams, page?: BookPage): string | undefine
   const [fallback, setFallback] = useState<string>();
   const needed = query.has('max_price') && page?.items.length === 0 && !fallback;
   useEffect(() => {
-    if (needed) readBooks(new URLSearchParams({ limit: '1' })).then(({ items }) => setFallback(items[0]?.price.currency), () => { /* the label omits the amount */ });
+    if (needed)
+      readBooks(new URLSearchParams({ limit: '1' })).then(
+        ({ items }) => setFallback(items[0]?.price.currency),
+        () => {
+          /* the label omits the amount */
+        },
+      );
   }, [needed]);
   return page?.items[0]?.price.currency ?? fallback;
 }
@@ -118,10 +191,16 @@ export function Search() {
   const { page, pageQuery, offline, loadMore } = useBooks(query);
   const books = useRef<HTMLElement>(null);
   const q = query.get('q');
-  useTitle(q ? t('search.title', { query: q }) : query.get('author') ?? query.get('series') ?? query.get('publisher') ?? undefined);
+  useTitle(
+    q
+      ? t('search.title', { query: q })
+      : (query.get('author') ?? query.get('series') ?? query.get('publisher') ?? undefined),
+  );
   const queryProps = { query, currency: useCurrency(query, page) };
   const isHome = !q && !activeFilters(query).length;
-  useLayoutEffect(() => { if (!isHome) scrollTo(0, 0); }, [isHome]);  // Without the highlights, the list moves to the top.
+  useLayoutEffect(() => {
+    if (!isHome) scrollTo(0, 0);
+  }, [isHome]); // Without the highlights, the list moves to the top.
   return (
     <main id="main" className="home" tabIndex={-1}>
       <SearchBox page={page} offline={offline} {...queryProps} onEnter={() => books.current?.focus()} />
@@ -129,10 +208,16 @@ export function Search() {
       <Filters page={page} {...queryProps} />
       <section id="books" ref={books} aria-labelledby="books-title" tabIndex={-1}>
         <div className="list-head">
-          <h2 id="books-title" className={isHome ? undefined : 'visually-hidden'}>{t(isHome ? 'home.all_books' : 'search.books')}</h2>
+          <h2 id="books-title" className={isHome ? undefined : 'visually-hidden'}>
+            {t(isHome ? 'home.all_books' : 'search.books')}
+          </h2>
           {page?.items.length !== 0 && <SortControl query={query} />}
         </div>
-        {page && !page.items.length && <div id="none"><EmptyResults key={pageQuery} page={page} {...queryProps} query={new URLSearchParams(pageQuery)} /></div>}
+        {page && !page.items.length && (
+          <div id="none">
+            <EmptyResults key={pageQuery} page={page} {...queryProps} query={new URLSearchParams(pageQuery)} />
+          </div>
+        )}
         {page && <Results page={page} queryText={`${query}`} loadMore={loadMore} />}
       </section>
     </main>

@@ -5,20 +5,24 @@ import { setNewest, useReturnCount } from './cache';
 import { t } from './messages';
 
 const PAGE_SIZE = 24;
-const MAX_PAGE_SIZE = 100;  // The limit of the API.
+const MAX_PAGE_SIZE = 100; // The limit of the API.
 const RETRY_MS = 3000;
 const CACHED_QUERIES = 50;
 
 const EMPTY_PAGE: BookPage = { items: [], next_cursor: null, total: 0 };
 
-const resultCache = new Map<string, BookPage>();  // By query string, for back navigation.
+const resultCache = new Map<string, BookPage>(); // By query string, for back navigation.
 
 // Returns the request parameters for one page. By default, search results and the volumes of a series
 // keep the API's order, and other lists start with the newest books that can be bought.
-const pageParams = (query: URLSearchParams, books: number, cursor?: string) => new URLSearchParams([
-  ...query, ['limit', `${Math.min(Math.max(books, PAGE_SIZE), MAX_PAGE_SIZE)}`], ['group', 'work'],
-  ...['q', 'series', 'sort'].some((name) => query.has(name)) ? [] : [['sort', 'featured']], ...cursor ? [['cursor', cursor]] : [],
-]);
+const pageParams = (query: URLSearchParams, books: number, cursor?: string) =>
+  new URLSearchParams([
+    ...query,
+    ['limit', `${Math.min(Math.max(books, PAGE_SIZE), MAX_PAGE_SIZE)}`],
+    ['group', 'work'],
+    ...(['q', 'series', 'sort'].some((name) => query.has(name)) ? [] : [['sort', 'featured']]),
+    ...(cursor ? [['cursor', cursor]] : []),
+  ]);
 
 // Appends pages to `page` until it has `books` books or all that match.
 async function extend(page: BookPage, query: URLSearchParams, books: number, signal: AbortSignal): Promise<BookPage> {
@@ -61,11 +65,13 @@ function loadResults(query: URLSearchParams, onPage: (page: BookPage) => void, o
   };
   // Refreshing and extending take turns, so that neither overwrites the other's result.
   const refresh = () => {
-    refreshing = Promise.allSettled([extending]).then(() => readFromStart(query, Math.max(page?.items.length ?? 0, history.state?.books ?? 0), signal)).then(show, () => {
-      if (signal.aborted) return;
-      onOffline();
-      retryTimer = window.setTimeout(refresh, RETRY_MS);
-    });
+    refreshing = Promise.allSettled([extending])
+      .then(() => readFromStart(query, Math.max(page?.items.length ?? 0, history.state?.books ?? 0), signal))
+      .then(show, () => {
+        if (signal.aborted) return;
+        onOffline();
+        retryTimer = window.setTimeout(refresh, RETRY_MS);
+      });
   };
   const appendPage = async () => {
     if (!page) return;
@@ -73,7 +79,8 @@ function loadResults(query: URLSearchParams, onPage: (page: BookPage) => void, o
     try {
       show(await extend(page, query, books, signal));
     } catch (error) {
-      if (isPermanent(error)) show(await readFromStart(query, books, signal));  // The cursor is no longer valid.
+      if (isPermanent(error))
+        show(await readFromStart(query, books, signal)); // The cursor is no longer valid.
       else if (!signal.aborted) throw error;
     }
   };
@@ -81,7 +88,10 @@ function loadResults(query: URLSearchParams, onPage: (page: BookPage) => void, o
   if (page) onPage(page);
   refresh();
   return {
-    loadMore: () => (extending ??= refreshing.then(appendPage).finally(() => { extending = undefined; })),
+    loadMore: () =>
+      (extending ??= refreshing.then(appendPage).finally(() => {
+        extending = undefined;
+      })),
     stop() {
       controller.abort();
       clearTimeout(retryTimer);
@@ -97,17 +107,31 @@ export function useBooks(query: URLSearchParams) {
   const [results, setResults] = useState({ page: resultCache.get(key), pageQuery: key, offline: false });
   const loader = useRef<ReturnType<typeof loadResults>>();
   useEffect(() => {
-    loader.current = loadResults(query,
+    loader.current = loadResults(
+      query,
       // For a large catalogue, the first response may not include the filter counts yet.
-      (page) => setResults((previous) => ({ page: { ...page, counts: page.counts ?? previous.page?.counts }, pageQuery: key, offline: false })),
-      () => setResults((previous) => ({ ...previous, offline: true })));
+      (page) =>
+        setResults((previous) => ({
+          page: { ...page, counts: page.counts ?? previous.page?.counts },
+          pageQuery: key,
+          offline: false,
+        })),
+      () => setResults((previous) => ({ ...previous, offline: true })),
+    );
     return loader.current.stop;
   }, [key, useReturnCount()]);
   return { ...results, loadMore: async () => loader.current?.loadMore() };
 }
 
 // Related books are not counted.
-export function formatResultCount({ items, next_cursor, total, matches = total, more_matches, approximate }: BookPage): string {
+export function formatResultCount({
+  items,
+  next_cursor,
+  total,
+  matches = total,
+  more_matches,
+  approximate,
+}: BookPage): string {
   const loaded = items.filter(({ related }) => !related).length;
   const count = next_cursor ? Math.max(matches ?? 0, loaded) : loaded;
   if (!count) return t(items.length ? 'search.only_related' : 'search.count_none');

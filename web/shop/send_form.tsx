@@ -5,8 +5,10 @@ import { Field, type Values } from './form';
 import { t } from './messages';
 
 type Props = Pick<InputHTMLAttributes<HTMLInputElement>, 'type' | 'autoComplete' | 'maxLength' | 'required'> & {
-  intro: string; label: string; button: string;
-  send: (value: string) => Promise<string | void>;  // Resolves to the message to show.
+  intro: string;
+  label: string;
+  button: string;
+  send: (value: string) => Promise<string | void>; // Resolves to the message to show.
 };
 
 export function SendForm({ intro, button, send, required, ...field }: Props) {
@@ -19,16 +21,26 @@ export function SendForm({ intro, button, send, required, ...field }: Props) {
     else setMessage(t(status === 429 ? 'send.limited' : 'send.failed'));
   };
   return (
-    <form className="send" onSubmit={(event) => {
-      event.preventDefault();
-      setFieldErrors({});
-      setMessage();
-      send(values.text ?? '').then(setMessage, report);
-    }}>
+    <form
+      className="send"
+      onSubmit={(event) => {
+        event.preventDefault();
+        setFieldErrors({});
+        setMessage();
+        send(values.text ?? '').then(setMessage, report);
+      }}
+    >
       <p>{intro}</p>
-      <Field {...field} name="text" optional={!required} form={{ values, fieldErrors, setFieldErrors, set: (_, text) => setValues({ text }) }} />
+      <Field
+        {...field}
+        name="text"
+        optional={!required}
+        form={{ values, fieldErrors, setFieldErrors, set: (_, text) => setValues({ text }) }}
+      />
       <button className="button">{button}</button>
-      <p role="status" className={message ? 'notice' : undefined}>{message ?? ''}</p>
+      <p role="status" className={message ? 'notice' : undefined}>
+        {message ?? ''}
+      </p>
     </form>
   );
 }

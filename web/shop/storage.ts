@@ -11,16 +11,29 @@ export interface Item {
   book_id: string;
   quantity: number;
   // The book as it was when it was added.
-  title?: string; price?: Money; condition?: Book['condition']; note?: string; binding?: Book['binding'];
-  wanted?: number;  // The quantity that the shopper typed, if it exceeded the limit.
-  reducedTo?: number;  // The lowest quantity that a page showed for lack of stock.
+  title?: string;
+  price?: Money;
+  condition?: Book['condition'];
+  note?: string;
+  binding?: Book['binding'];
+  wanted?: number; // The quantity that the shopper typed, if it exceeded the limit.
+  reducedTo?: number; // The lowest quantity that a page showed for lack of stock.
 }
 
 // A cart item with the book's current data. `quantity` is limited to `most`, the copies that can be ordered.
-export interface Line { item: Item; book?: Book; quantity: number; most: number }
+export interface Line {
+  item: Item;
+  book?: Book;
+  quantity: number;
+  most: number;
+}
 
 // `to` holds the name and the parts of the address. `country` is an ISO 3166-1 code.
-export interface Recipient { to?: string[]; country?: string; email?: string }
+export interface Recipient {
+  to?: string[];
+  country?: string;
+  email?: string;
+}
 
 export type Rejection = Pick<Problem, 'code' | 'errors' | 'orderId'>;
 export type StopReason = 'stopped' | 'left' | 'cart_changed' | 'gave_up';
@@ -29,14 +42,14 @@ export type StopReason = 'stopped' | 'left' | 'cart_changed' | 'gave_up';
 // the card details sends requests. Every tab shows the attempt and can stop it.
 export interface SubmitAttempt extends Recipient {
   id: string;
-  items: Item[];  // Snapshot of the cart, which can change during the attempt.
-  lines: Line[];  // The quantities and prices that were ordered.
-  price?: { totals: OrderTotals; voucher?: string };  // Optional, because stored attempts are not validated.
+  items: Item[]; // Snapshot of the cart, which can change during the attempt.
+  lines: Line[]; // The quantities and prices that were ordered.
+  price?: { totals: OrderTotals; voucher?: string }; // Optional, because stored attempts are not validated.
   // Until this time (epoch ms) the sending tab may send, and no other tab may conclude that the
   // attempt failed.
   leaseUntil: number;
-  unanswered: boolean;  // A request got no response and may still reach the server.
-  stop?: StopReason;  // Set once no more requests may be sent.
+  unanswered: boolean; // A request got no response and may still reach the server.
+  stop?: StopReason; // Set once no more requests may be sent.
 }
 
 // The cart and the idempotency key that prevents it from being ordered twice. The key stays with
@@ -53,20 +66,26 @@ export interface StoredCart {
 
 // An order that was placed from this browser.
 export interface PlacedOrder extends Recipient {
-  id: string; at: string;
-  key?: string;  // Idempotency key. Cleared when the order fails or is rejected.
-  items?: Item[];  // Items to return to the cart on failure. Cleared in a terminal state.
-  awaitsPayment?: boolean;  // The payment is not authorised yet, so the items and the key are still in the cart.
-  books?: string[];  // Ids of the ordered books. Never cleared.
-  unseen?: boolean;  // The order page has not been opened since the order was placed or failed.
+  id: string;
+  at: string;
+  key?: string; // Idempotency key. Cleared when the order fails or is rejected.
+  items?: Item[]; // Items to return to the cart on failure. Cleared in a terminal state.
+  awaitsPayment?: boolean; // The payment is not authorised yet, so the items and the key are still in the cart.
+  books?: string[]; // Ids of the ordered books. Never cleared.
+  unseen?: boolean; // The order page has not been opened since the order was placed or failed.
 }
 
 // `secret` is the Recovery-Secret of this browser's checkouts (ADR 62).
-interface StoredState { cart?: StoredCart; placed: PlacedOrder[]; token?: string; secret?: string }
+interface StoredState {
+  cart?: StoredCart;
+  placed: PlacedOrder[];
+  token?: string;
+  secret?: string;
+}
 
 const STORAGE_KEY = storageKey('bookstore');
 const PLACED_MAX = 50;
-const PLACED_MAX_AGE_MS = 30 * 24 * 3600_000;  // The lifetime of a customer token.
+const PLACED_MAX_AGE_MS = 30 * 24 * 3600_000; // The lifetime of a customer token.
 const QUANTITY_MAX = 99;
 
 // Ignores damaged data.
@@ -79,7 +98,7 @@ function stateOf(stored?: Partial<StoredState>): StoredState {
 // idempotency key and the customer token are not lost in the middle of a purchase.
 const unsaved = loadFromTab<{ storedJson: string | null; state: StoredState }>('unsaved');
 let isUnsaved = unsaved !== undefined;
-let storedJson = unsaved?.storedJson ?? null;  // The JSON that was last read from or written to localStorage.
+let storedJson = unsaved?.storedJson ?? null; // The JSON that was last read from or written to localStorage.
 let cachedState = stateOf(unsaved?.state);
 const listeners = new Set<() => void>();
 
@@ -93,7 +112,9 @@ function read(): StoredState {
     const json = isUnsaved ? storedJson : localStorage.getItem(STORAGE_KEY);
     if (json !== storedJson) cachedState = stateOf(parseObject(json));
     storedJson = json;
-  } catch { /* Storage is blocked. */ }
+  } catch {
+    /* Storage is blocked. */
+  }
   return cachedState;
 }
 
@@ -122,7 +143,7 @@ function change(transform: (state: StoredState) => StoredState): void {
 function subscribe(listener: () => void) {
   listeners.add(listener);
   addEventListener('storage', listener);
-  addEventListener('pageshow', listener);  // A page in the back/forward cache gets no storage events.
+  addEventListener('pageshow', listener); // A page in the back/forward cache gets no storage events.
   return () => {
     listeners.delete(listener);
     removeEventListener('storage', listener);
@@ -136,9 +157,11 @@ export const store = { read, change, subscribe };
 export function clearStore(): StoredState {
   const previous = read();
   try {
-    localStorage.removeItem(STORAGE_KEY);  // Works even if writing fails.
+    localStorage.removeItem(STORAGE_KEY); // Works even if writing fails.
     storedJson = null;
-  } catch { /* Storage is blocked, so there is nothing to remove. */ }
+  } catch {
+    /* Storage is blocked, so there is nothing to remove. */
+  }
   change(() => ({ placed: [] }));
   saveInTab('typed');
   saveInTab('method');
@@ -153,11 +176,13 @@ export const useStore = () => useSyncExternalStore(subscribe, read);
 // an attempt still needs them.
 export function deleteExpiredOrders() {
   const placed = read().placed.filter(({ at }) => Date.now() - Date.parse(at) < PLACED_MAX_AGE_MS);
-  if (placed.length < read().placed.length) change((state) => (placed.length || state.cart?.press ? { ...state, placed } : { cart: state.cart, placed }));
+  if (placed.length < read().placed.length)
+    change((state) => (placed.length || state.cart?.press ? { ...state, placed } : { cart: state.cart, placed }));
 }
 
 // crypto.randomUUID is available only on https and localhost.
-const randomHex = (bytes: number) => [...crypto.getRandomValues(new Uint8Array(bytes))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+const randomHex = (bytes: number) =>
+  [...crypto.getRandomValues(new Uint8Array(bytes))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
 // Returns the recovery secret. A new one is stored before its first use, so that it survives a reload.
 export function recoverySecret(): string {
@@ -175,11 +200,20 @@ function withItems(cart: StoredCart | undefined, items: Item[]): StoredCart | un
   const remaining = items.filter((item) => item.quantity > 0);
   // Keep an empty cart during an attempt: its key is needed to query the outcome.
   if (!remaining.length && !cart?.press) return undefined;
-  return { ...cart, key: cart?.key ?? newKey(), items: remaining, press: cart?.press && { stop: 'cart_changed', ...cart.press } };
+  return {
+    ...cart,
+    key: cart?.key ?? newKey(),
+    items: remaining,
+    press: cart?.press && { stop: 'cart_changed', ...cart.press },
+  };
 }
 
 // Returns what describes the copy for sale. No member is undefined, which in an item means unknown.
-export const offerOf = ({ condition, condition_note: note = '', binding = 'other' }: Book) => ({ condition, note, binding });
+export const offerOf = ({ condition, condition_note: note = '', binding = 'other' }: Book) => ({
+  condition,
+  note,
+  binding,
+});
 
 // The sum may exceed QUANTITY_MAX. The cart page then reduces it, with a note.
 const withItem = (items: Item[], addition: Item) => {
@@ -188,18 +222,25 @@ const withItem = (items: Item[], addition: Item) => {
   return items.map((item) => (item === existing ? { ...addition, quantity: item.quantity + addition.quantity } : item));
 };
 
-const changeCart = (transform: (cart: StoredCart) => StoredCart) => change((state) => ({ ...state, cart: state.cart && transform(state.cart) }));
+const changeCart = (transform: (cart: StoredCart) => StoredCart) =>
+  change((state) => ({ ...state, cart: state.cart && transform(state.cart) }));
 
 export const cart = {
   max: QUANTITY_MAX,
   items: () => read().cart?.items ?? [],
   key: () => read().cart?.key,
   set: (items: Item[]) => change((state) => ({ ...state, cart: withItems(state.cart, items) })),
-  add: (book: Book) => cart.set(withItem(cart.items(), { book_id: book.id, quantity: 1, title: book.title, price: book.price, ...offerOf(book) })),
+  add: (book: Book) =>
+    cart.set(
+      withItem(cart.items(), { book_id: book.id, quantity: 1, title: book.title, price: book.price, ...offerOf(book) }),
+    ),
   putBack: (items: Item[]) => cart.set(items.reduce(withItem, cart.items())),
   // Does not stop an attempt, because the shopper's choice is unchanged.
-  noteReduction: (id: string, reducedTo: number) => changeCart((current) => (
-    { ...current, items: current.items.map((item) => (item.book_id === id ? { ...item, reducedTo } : item)) })),
+  noteReduction: (id: string, reducedTo: number) =>
+    changeCart((current) => ({
+      ...current,
+      items: current.items.map((item) => (item.book_id === id ? { ...item, reducedTo } : item)),
+    })),
   // Replaces a key that created no order and has reached the server's limit of tries.
   renewKey: () => changeCart(({ items }) => ({ key: newKey(), items })),
   clearRejection: () => changeCart((current) => ({ ...current, untold: undefined })),
@@ -214,49 +255,90 @@ export const attempts = {
     return attempt;
   },
   read: (id: string) => (read().cart?.press?.id === id ? read().cart?.press : undefined),
-  update: (id: string, changes: Partial<SubmitAttempt>) => changeCart((current) => (current.press?.id === id ? { ...current, press: { ...current.press, ...changes } } : current)),
+  update: (id: string, changes: Partial<SubmitAttempt>) =>
+    changeCart((current) =>
+      current.press?.id === id ? { ...current, press: { ...current.press, ...changes } } : current,
+    ),
   stop: (id: string, reason: StopReason) => attempts.update(id, { stop: attempts.read(id)?.stop ?? reason }),
-  reject: (id: string, reason: Rejection) => changeCart((current) => (current.press?.id === id ? { key: current.key, items: current.items, untold: { ...reason, press: id } } : current)),
+  reject: (id: string, reason: Rejection) =>
+    changeCart((current) =>
+      current.press?.id === id ? { key: current.key, items: current.items, untold: { ...reason, press: id } } : current,
+    ),
 };
 
 // ---- Orders ----
 
-const subtractItems = (items: Item[], ordered: Item[]) => items.map((item) => (
-  { ...item, quantity: item.quantity - (ordered.find(({ book_id }) => book_id === item.book_id)?.quantity ?? 0) }));
+const subtractItems = (items: Item[], ordered: Item[]) =>
+  items.map((item) => ({
+    ...item,
+    quantity: item.quantity - (ordered.find(({ book_id }) => book_id === item.book_id)?.quantity ?? 0),
+  }));
 
-const withoutOrdered = (current: StoredCart | undefined, ordered: Item[]) => withItems(undefined, subtractItems(current?.items ?? [], ordered));
+const withoutOrdered = (current: StoredCart | undefined, ordered: Item[]) =>
+  withItems(undefined, subtractItems(current?.items ?? [], ordered));
 
 // Stores an order and ends its attempt. Unless the order awaits its payment, moves its items and the key
 // out of the cart. Another tab may already have done so, in which case the cart is unchanged.
-export function recordOrder(order: Pick<Order, 'id' | 'created_at' | 'status'> & { customer_token?: string }, key: string, sent: Recipient & Pick<PlacedOrder, 'items'>) {
+export function recordOrder(
+  order: Pick<Order, 'id' | 'created_at' | 'status'> & { customer_token?: string },
+  key: string,
+  sent: Recipient & Pick<PlacedOrder, 'items'>,
+) {
   change((state) => {
     const items = state.cart?.key === key ? sent.items : undefined;
     const existing = state.placed.find(({ id }) => id === order.id);
     const books = sent.items?.map(({ book_id }) => book_id);
     const { to, country, email } = existing?.to ? existing : sent;
     const awaitsPayment = (items ? order.status === 'awaiting_payment' : existing?.awaitsPayment) || undefined;
-    const entry = { id: order.id, at: order.created_at, to, country, email, key, items: items ?? existing?.items, awaitsPayment, books, unseen: existing ? existing.unseen : true };
+    const entry = {
+      id: order.id,
+      at: order.created_at,
+      to,
+      country,
+      email,
+      key,
+      items: items ?? existing?.items,
+      awaitsPayment,
+      books,
+      unseen: existing ? existing.unseen : true,
+    };
     return {
       ...state,
-      cart: !items ? state.cart : awaitsPayment ? withItems({ key, items }, state.cart?.items ?? []) : withoutOrdered(state.cart, items),
+      cart: !items
+        ? state.cart
+        : awaitsPayment
+          ? withItems({ key, items }, state.cart?.items ?? [])
+          : withoutOrdered(state.cart, items),
       placed: [entry, ...state.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),
       token: order.customer_token ?? state.token,
     };
   });
 }
 
-const withChanges = (placed: PlacedOrder[], id: string, changes: Partial<PlacedOrder>) => placed.map((entry) => (entry.id === id ? { ...entry, ...changes } : entry));
+const withChanges = (placed: PlacedOrder[], id: string, changes: Partial<PlacedOrder>) =>
+  placed.map((entry) => (entry.id === id ? { ...entry, ...changes } : entry));
 
-export const markSeen = (id: string) => change((state) => ({ ...state, placed: withChanges(state.placed, id, { unseen: undefined }) }));
+export const markSeen = (id: string) =>
+  change((state) => ({ ...state, placed: withChanges(state.placed, id, { unseen: undefined }) }));
 
 // Deletes an order that awaited its payment and that the server no longer has. It would block the checkout.
-export const forgetUnpaidOrder = (id: string) => change((state) => ({ ...state, placed: state.placed.filter((entry) => entry.id !== id || !entry.awaitsPayment) }));
+export const forgetUnpaidOrder = (id: string) =>
+  change((state) => ({ ...state, placed: state.placed.filter((entry) => entry.id !== id || !entry.awaitsPayment) }));
 
-export const isFailedOrRejected = ({ status, reason }: Order) => (status === 'failed' || status === 'rejected') && reason !== 'order_lost';
+export const isFailedOrRejected = ({ status, reason }: Order) =>
+  (status === 'failed' || status === 'rejected') && reason !== 'order_lost';
 
 // Returns a later order than `id` that contains `book` and has not failed, if there is one.
-export const findReorder = ({ placed: orders }: StoredState, id: string, book: string) => (
-  orders.slice(0, Math.max(0, orders.findIndex((entry) => entry.id === id))).find(({ key, books }) => key && books?.includes(book)));
+export const findReorder = ({ placed: orders }: StoredState, id: string, book: string) =>
+  orders
+    .slice(
+      0,
+      Math.max(
+        0,
+        orders.findIndex((entry) => entry.id === id),
+      ),
+    )
+    .find(({ key, books }) => key && books?.includes(book));
 
 // Updates the store once an order's payment is authorised, which moves its books out of the cart, or the
 // order is in a terminal state. A failed or rejected order returns the books that had left the cart and
@@ -269,14 +351,26 @@ export function settleOrder(order: Order) {
   if (!items || status === 'awaiting_payment') return;
   if (awaitsPayment && !failed) {
     change((state) => ({
-      ...state, cart: state.cart?.key === key ? withoutOrdered(state.cart, items) : state.cart, placed: withChanges(state.placed, id, { awaitsPayment: undefined }),
+      ...state,
+      cart: state.cart?.key === key ? withoutOrdered(state.cart, items) : state.cart,
+      placed: withChanges(state.placed, id, { awaitsPayment: undefined }),
     }));
   }
   if (!(failed || status === 'completed' || status === 'canceled' || order.reason === 'order_lost')) return;
   const returnedItems = items.filter(({ book_id }) => failed && !awaitsPayment && !findReorder(read(), id, book_id));
   change((state) => ({
     ...state,
-    cart: returnedItems.length ? { ...state.cart, key: state.cart?.key ?? key ?? newKey(), items: returnedItems.reduce(withItem, state.cart?.items ?? []) } : state.cart,
-    placed: withChanges(state.placed, id, { items: undefined, awaitsPayment: undefined, ...failed && { key: undefined, unseen: true } }),
+    cart: returnedItems.length
+      ? {
+          ...state.cart,
+          key: state.cart?.key ?? key ?? newKey(),
+          items: returnedItems.reduce(withItem, state.cart?.items ?? []),
+        }
+      : state.cart,
+    placed: withChanges(state.placed, id, {
+      items: undefined,
+      awaitsPayment: undefined,
+      ...(failed && { key: undefined, unseen: true }),
+    }),
   }));
 }

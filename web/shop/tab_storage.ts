@@ -32,5 +32,7 @@ export function saveInTab(name: Name, value?: object) {
   try {
     sessionStorage.removeItem(storageKey(name));
     if (value) sessionStorage.setItem(storageKey(name), JSON.stringify(value));
-  } catch { /* The value does not survive a reload. */ }
+  } catch {
+    /* The value does not survive a reload. */
+  }
 }

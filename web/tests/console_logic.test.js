@@ -34,13 +34,16 @@ test('relation orders only causally related events', () => {
 
 test('layout infers messages from clocks and draws them downwards', () => {
   const { messages } = layout(fanOut);
-  assert.deepEqual(messages.map(({ from, to }) => `${from.event} → ${to.event}`).sort(),
-    ['send X reply → recv X reply', 'send X → recv X', 'send Y → recv Y'].sort());
+  assert.deepEqual(
+    messages.map(({ from, to }) => `${from.event} → ${to.event}`).sort(),
+    ['send X reply → recv X reply', 'send X → recv X', 'send Y → recv Y'].sort(),
+  );
   for (const { from, to } of messages) assert.ok(from.row < to.row);
 });
 
 test('layout is independent of input order', () => {
-  const places = (events) => Object.fromEntries(layout(events).events.map(({ host, number, row }) => [`${host} ${number}`, row]));
+  const places = (events) =>
+    Object.fromEntries(layout(events).events.map(({ host, number, row }) => [`${host} ${number}`, row]));
   assert.deepEqual(places([...fanOut].reverse()), places(fanOut));
   assert.deepEqual(layout([]), { hosts: [], rows: 0, events: [], messages: [] });
 });
@@ -52,15 +55,65 @@ const START = Date.parse('2026-12-19T03:08:00Z');
 // Returns the state after the given snapshots. Each has its time `s` in seconds, the leader, the
 // unreachable members and the missing services.
 function stateAfter(...snapshots) {
-  return snapshots.reduce((state, { s, leader = 1, unreachable = [], missing = [], code = 'failing', problem = 'no response', warnings = [], forced_open = [], refused = 0, accepted = 40, hasOrders = true, backup = 'ok', findings = {} }) => {
-    const at = new Date(START + 1000 * s).toISOString();
-    const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', role: unreachable.includes(id) ? 'unreachable' : id === leader ? 'leader' : 'follower' }));
-    const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', code: missing.includes(name) ? code : '', problem: missing.includes(name) ? problem : '' }));
-    const none = { orders: 0, oldest_at: null };
-    const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, has_orders: hasOrders };
-    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, warnings, forced_open, backup: { state: backup }, ...findings } });
-    return reduce(next, { type: 'second', data: { at, window_ms: 1000, accepted, refused, median_ms: 5, p99_ms: 9, waiting } });
-  }, INITIAL_STATE);
+  return snapshots.reduce(
+    (
+      state,
+      {
+        s,
+        leader = 1,
+        unreachable = [],
+        missing = [],
+        code = 'failing',
+        problem = 'no response',
+        warnings = [],
+        forced_open = [],
+        refused = 0,
+        accepted = 40,
+        hasOrders = true,
+        backup = 'ok',
+        findings = {},
+      },
+    ) => {
+      const at = new Date(START + 1000 * s).toISOString();
+      const members = [1, 2, 3].map((id) => ({
+        id,
+        address: `m${id}`,
+        term: 1,
+        last: 9,
+        behind: 0,
+        problem: '',
+        role: unreachable.includes(id) ? 'unreachable' : id === leader ? 'leader' : 'follower',
+      }));
+      const services = ['payment', 'fraud'].map((name) => ({
+        name,
+        needed: name === 'payment',
+        code: missing.includes(name) ? code : '',
+        problem: missing.includes(name) ? problem : '',
+      }));
+      const none = { orders: 0, oldest_at: null };
+      const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, has_orders: hasOrders };
+      const next = reduce(state, {
+        type: 'cluster',
+        data: {
+          at,
+          leader,
+          term: 1,
+          quorum: 2,
+          members,
+          services,
+          warnings,
+          forced_open,
+          backup: { state: backup },
+          ...findings,
+        },
+      });
+      return reduce(next, {
+        type: 'second',
+        data: { at, window_ms: 1000, accepted, refused, median_ms: 5, p99_ms: 9, waiting },
+      });
+    },
+    INITIAL_STATE,
+  );
 }
 const summary = (...snapshots) => summarizeHealth(stateAfter(...snapshots), START + 1000 * snapshots.at(-1).s);
 const seconds = (n, more) => Array.from({ length: n }, (_, s) => ({ s, ...more }));
@@ -75,8 +128,16 @@ test('the summary gives the level and advice for each kind of failure', () => {
   assert.equal(summary({ s: 0, missing: ['fraud'] }).level, 'wait', 'orders continue unscored');
   assert.equal(summary({ s: 0, missing: ['payment'] }).headline, 'Orders are delayed');
   assert.equal(summary({ s: 0, missing: ['payment'], accepted: 0, refused: 9 }).headline, 'Checkout is down');
-  assert.match(summary({ s: 0, accepted: 0, refused: 9 }).advice, /cluster why/, 'rejections although all processes are healthy');
-  assert.equal(summary({ s: 0 }, { s: 1, accepted: 0, refused: 1 }).level, 'ok', 'a single rejection among many orders');
+  assert.match(
+    summary({ s: 0, accepted: 0, refused: 9 }).advice,
+    /cluster why/,
+    'rejections although all processes are healthy',
+  );
+  assert.equal(
+    summary({ s: 0 }, { s: 1, accepted: 0, refused: 1 }).level,
+    'ok',
+    'a single rejection among many orders',
+  );
 });
 
 test('the advice is to wait only if the service restarts automatically', () => {
@@ -94,7 +155,10 @@ test('checkout is reported down even in a second without traffic', () => {
 
 test('rejections during an outage raise no alarm after it ends', () => {
   const rejecting = { accepted: 0, refused: 3 };
-  const outage = [{ s: 0, missing: ['payment'], ...rejecting }, { s: 1, ...rejecting }];
+  const outage = [
+    { s: 0, missing: ['payment'], ...rejecting },
+    { s: 1, ...rejecting },
+  ];
   assert.equal(summary(...outage, { s: 2, accepted: 0 }).level, 'ok');
   assert.equal(summary(...outage, { s: 2, ...rejecting }).level, 'bad');
 });
@@ -124,8 +188,10 @@ test('the level is ok only if the cluster reports no issue', () => {
 });
 
 test('the summary reports an impaired backup and a drill, and claims no disks', () => {
-  for (const backup of ['ok', 'none', 'external', 'starting', 'unknown']) assert.equal(summary({ s: 0, backup }).headline, 'Orders are accepted');
-  for (const backup of ['stale', 'unreachable', 'wal_gap', 'failing']) assert.equal(summary({ s: 0, backup }).level, 'bad');
+  for (const backup of ['ok', 'none', 'external', 'starting', 'unknown'])
+    assert.equal(summary({ s: 0, backup }).headline, 'Orders are accepted');
+  for (const backup of ['stale', 'unreachable', 'wal_gap', 'failing'])
+    assert.equal(summary({ s: 0, backup }).level, 'bad');
   for (const leader of [1, null]) assert.doesNotMatch(summary({ s: 0, leader }).detail, /disk/);
   assert.equal(summary({ s: 0, leader: null, backup: 'drill' }).headline, 'This is a restore drill');
 });
@@ -140,8 +206,12 @@ test('the level is unknown without recent data', () => {
 const updateTexts = (...snapshots) => stateAfter(...snapshots).updates.map((one) => describeUpdate(one, 0));
 
 test('a leader failure and the following election form one event', () => {
-  assert.deepEqual(updateTexts({ s: 0 }, { s: 1, leader: null, unreachable: [1] }, { s: 2, leader: 2, unreachable: [1] }),
-    ['Leader executor stopped responding. executor-2 is the new leader. No leader for at most 2.0 s: no checkouts rejected.']);
+  assert.deepEqual(
+    updateTexts({ s: 0 }, { s: 1, leader: null, unreachable: [1] }, { s: 2, leader: 2, unreachable: [1] }),
+    [
+      'Leader executor stopped responding. executor-2 is the new leader. No leader for at most 2.0 s: no checkouts rejected.',
+    ],
+  );
   assert.match(updateTexts({ s: 0 }, { s: 1, leader: 3 })[0], /^Leader executor transferred leadership/);
 });
 
@@ -150,9 +220,14 @@ test('a follower failure that breaks the quorum is not reported as harmless', ()
 });
 
 test('failures and recoveries are reported with the downtime', () => {
-  assert.deepEqual(updateTexts({ s: 0 }, { s: 1, unreachable: [3] }, { s: 2, unreachable: [3] }, { s: 4 }),
-    ['executor-3 stopped responding. It was not the leader, so there was no interruption.', 'executor-3 recovered after 3.0 s.']);
-  assert.deepEqual(updateTexts({ s: 0 }, { s: 1, missing: ['payment'], code: 'unreachable', problem: 'it cannot be reached' }), ['payment is down: it cannot be reached.']);
+  assert.deepEqual(updateTexts({ s: 0 }, { s: 1, unreachable: [3] }, { s: 2, unreachable: [3] }, { s: 4 }), [
+    'executor-3 stopped responding. It was not the leader, so there was no interruption.',
+    'executor-3 recovered after 3.0 s.',
+  ]);
+  assert.deepEqual(
+    updateTexts({ s: 0 }, { s: 1, missing: ['payment'], code: 'unreachable', problem: 'it cannot be reached' }),
+    ['payment is down: it cannot be reached.'],
+  );
   assert.match(updateTexts({ s: 0 }, { s: 1, missing: ['payment'], code: 'forced_open' })[0], /^payment is disabled/);
 });
 

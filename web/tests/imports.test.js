@@ -10,11 +10,18 @@ import { OPTIONS, WEB } from '../scripts/options.js';
 // Returns the modules that `file` imports by a relative path.
 function importsOf(file) {
   const names = ts.preProcessFile(readFileSync(file, 'utf8')).importedFiles.map(({ fileName }) => fileName);
-  return names.filter((name) => name.startsWith('.')).map((name) => {
-    const { resolvedModule } = ts.resolveModuleName(name, file, { moduleResolution: ts.ModuleResolutionKind.Bundler, resolveJsonModule: true }, ts.sys);
-    assert.ok(resolvedModule, `${file}: cannot resolve ${name}`);
-    return resolvedModule.resolvedFileName;
-  });
+  return names
+    .filter((name) => name.startsWith('.'))
+    .map((name) => {
+      const { resolvedModule } = ts.resolveModuleName(
+        name,
+        file,
+        { moduleResolution: ts.ModuleResolutionKind.Bundler, resolveJsonModule: true },
+        ts.sys,
+      );
+      assert.ok(resolvedModule, `${file}: cannot resolve ${name}`);
+      return resolvedModule.resolvedFileName;
+    });
 }
 
 // Returns one cycle for each back edge of a depth-first search.
@@ -33,7 +40,10 @@ function findCycles(nodes, edgesOf) {
 
 test('findCycles reports a cycle but not a shared dependency', () => {
   const graph = { a: ['b', 'c'], b: ['d'], c: ['d', 'a'], d: [] };
-  assert.deepEqual(findCycles(Object.keys(graph), (node) => graph[node]), [['a', 'c', 'a']]);
+  assert.deepEqual(
+    findCycles(Object.keys(graph), (node) => graph[node]),
+    [['a', 'c', 'a']],
+  );
 });
 
 test('the shop bundles no package but React', async () => {
@@ -45,5 +55,8 @@ test('the shop bundles no package but React', async () => {
 test('web/ has no import cycle', () => {
   const files = ts.sys.readDirectory(WEB, ['.ts', '.tsx'], ['node_modules']);
   assert.ok(files.flatMap(importsOf).length > 0, 'found no imports');
-  assert.deepEqual(findCycles(files, importsOf).map((cycle) => cycle.map((file) => relative(WEB, file)).join(' → ')), []);
+  assert.deepEqual(
+    findCycles(files, importsOf).map((cycle) => cycle.map((file) => relative(WEB, file)).join(' → ')),
+    [],
+  );
 });

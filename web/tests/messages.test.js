@@ -25,15 +25,29 @@ for (const file of readdirSync(`${SHOP}/messages`)) {
       assert.deepEqual(placeholders(generalForm(message)), expected, key);
       if (typeof message === 'string') continue;
       for (const category of categories) assert.ok(message[category], `${key} lacks "${category}"`);
-      for (const form of Object.values(message)) assert.deepEqual(placeholders(form).filter((name) => name !== '{count}' && !expected.includes(name)), [], key);
+      for (const form of Object.values(message))
+        assert.deepEqual(
+          placeholders(form).filter((name) => name !== '{count}' && !expected.includes(name)),
+          [],
+          key,
+        );
     }
   });
 }
 
 test('every binding, condition, role and availability of the API has a message', () => {
   const { schemas } = read('../../src/services/orchestrator/schemas.json').components;
-  for (const [prefix, schema] of Object.entries({ binding: 'Binding', condition: 'Condition', role: 'ContributorRole', supplier_availability: 'SupplierAvailability' })) {
-    assert.deepEqual(schemas[schema].enum.filter((value) => !english[`${prefix}.${value}`]), [], schema);
+  for (const [prefix, schema] of Object.entries({
+    binding: 'Binding',
+    condition: 'Condition',
+    role: 'ContributorRole',
+    supplier_availability: 'SupplierAvailability',
+  })) {
+    assert.deepEqual(
+      schemas[schema].enum.filter((value) => !english[`${prefix}.${value}`]),
+      [],
+      schema,
+    );
   }
 });
 
@@ -43,9 +57,13 @@ const TEXT_ATTRIBUTES = /^(aria-label|placeholder|title|alt|label|hint)$/;
 function literalTexts(file, source) {
   const found = [];
   const visit = (node) => {
-    if (ts.isNewExpression(node) && node.expression.getText() === 'Error') return;  // Not shown to shoppers.
-    const shown = ts.isJsxText(node) || (ts.isStringLiteral(node) && ts.isJsxAttribute(node.parent) && TEXT_ATTRIBUTES.test(node.parent.name.getText()));
-    const prose = (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) && /^\s*[A-Z][a-z]+ [a-z]+|[a-z]+ [a-z]+[.?!]\s*$/.test(node.text);
+    if (ts.isNewExpression(node) && node.expression.getText() === 'Error') return; // Not shown to shoppers.
+    const shown =
+      ts.isJsxText(node) ||
+      (ts.isStringLiteral(node) && ts.isJsxAttribute(node.parent) && TEXT_ATTRIBUTES.test(node.parent.name.getText()));
+    const prose =
+      (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) &&
+      /^\s*[A-Z][a-z]+ [a-z]+|[a-z]+ [a-z]+[.?!]\s*$/.test(node.text);
     if (shown ? /\p{L}/u.test(node.text) : prose) found.push(`${basename(file)}: ${node.text.trim()}`);
     ts.forEachChild(node, visit);
   };
@@ -60,5 +78,8 @@ test('literalTexts finds texts but not class names or keys', () => {
 
 test('the source of the shop contains no interface text', () => {
   const files = ts.sys.readDirectory(SHOP, ['.ts', '.tsx']);
-  assert.deepEqual(files.flatMap((file) => literalTexts(file, readFileSync(file, 'utf8'))), []);
+  assert.deepEqual(
+    files.flatMap((file) => literalTexts(file, readFileSync(file, 'utf8'))),
+    [],
+  );
 });

@@ -32,8 +32,13 @@ test('no locale rounds an amount or drops digits', async () => {
   for (const language of ['hu-HU', 'de-DE', 'de-CH', 'hi-IN', 'ja-JP']) {
     const { money, shortMoney } = await loadMoney(language);
     for (const [currency, decimals] of Object.entries(DECIMALS)) {
-      for (const minor of [1, 499_050, 989_999_999_901]) assert.equal(digitsOf(money({ currency, minor })), minor, `${currency} in ${language}`);
-      assert.equal(digitsOf(shortMoney({ currency, minor: 100_000 * 10 ** decimals })), 100_000, `${currency} in ${language}`);
+      for (const minor of [1, 499_050, 989_999_999_901])
+        assert.equal(digitsOf(money({ currency, minor })), minor, `${currency} in ${language}`);
+      assert.equal(
+        digitsOf(shortMoney({ currency, minor: 100_000 * 10 ** decimals })),
+        100_000,
+        `${currency} in ${language}`,
+      );
     }
   }
 });

@@ -11,26 +11,73 @@ import { BOOKS, saveBook } from './book_form';
 import type { ReportOutcome } from '../outcome';
 import { useHasScope } from '../session';
 
-export interface CellProps { item: Schema<'StockedBook'>; report: ReportOutcome }
+export interface CellProps {
+  item: Schema<'StockedBook'>;
+  report: ReportOutcome;
+}
 
 // Saves on Enter or with its button. Leaving the field does not save, because half a price would go on sale.
-function NumberForm({ label, value, unit, save }: { label: string; value: string; unit?: string; save: (text: string) => Promise<void> }) {
+function NumberForm({
+  label,
+  value,
+  unit,
+  save,
+}: {
+  label: string;
+  value: string;
+  unit?: string;
+  save: (text: string) => Promise<void>;
+}) {
   const errorId = useId();
   const input = useRef<HTMLInputElement>(null);
   const [draft, setDraft] = useState<string>();
-  const { mutate, reset, error, isPending } = useMutation({ mutationFn: save, scope: { id: BOOKS }, onSuccess: () => setDraft(undefined) });
+  const { mutate, reset, error, isPending } = useMutation({
+    mutationFn: save,
+    scope: { id: BOOKS },
+    onSuccess: () => setDraft(undefined),
+  });
   const onSubmit = (event: FormEvent) => {
     event.preventDefault();
-    input.current?.focus();  // The button is removed after saving.
+    input.current?.focus(); // The button is removed after saving.
     if (draft !== undefined && !isPending) mutate(draft);
   };
-  if (!useHasScope('catalogue')) return <>{value} {unit}</>;
+  if (!useHasScope('catalogue'))
+    return (
+      <>
+        {value} {unit}
+      </>
+    );
   return (
     <form className="field in-place" onSubmit={onSubmit}>
-      <input ref={input} value={draft ?? value} inputMode="decimal" autoComplete="off" readOnly={isPending} aria-label={label} aria-invalid={error !== null} aria-describedby={errorId}
-        onChange={({ target }) => setDraft(target.value)} onKeyDown={({ key }) => { if (key === 'Escape') { setDraft(undefined); reset(); } }} />
-      {draft === undefined ? <span className="soft">{unit}</span> : <button className="button" aria-disabled={isPending}>Save</button>}
-      {error && <span id={errorId} className="error" role="alert">{errorMessage(error)}</span>}
+      <input
+        ref={input}
+        value={draft ?? value}
+        inputMode="decimal"
+        autoComplete="off"
+        readOnly={isPending}
+        aria-label={label}
+        aria-invalid={error !== null}
+        aria-describedby={errorId}
+        onChange={({ target }) => setDraft(target.value)}
+        onKeyDown={({ key }) => {
+          if (key === 'Escape') {
+            setDraft(undefined);
+            reset();
+          }
+        }}
+      />
+      {draft === undefined ? (
+        <span className="soft">{unit}</span>
+      ) : (
+        <button className="button" aria-disabled={isPending}>
+          Save
+        </button>
+      )}
+      {error && (
+        <span id={errorId} className="error" role="alert">
+          {errorMessage(error)}
+        </span>
+      )}
     </form>
   );
 }
@@ -53,7 +100,14 @@ export function PriceCell(props: CellProps) {
     if (!minor) throw new InputError(`Must be an amount above 0, such as ${plain({ currency, minor: 1250 })}.`);
     return change(props, { price: { currency, minor } });
   };
-  return <NumberForm label={`Price of ${nameOf(book)} in ${currency}`} value={plain(book.price)} unit={currency} save={save} />;
+  return (
+    <NumberForm
+      label={`Price of ${nameOf(book)} in ${currency}`}
+      value={plain(book.price)}
+      unit={currency}
+      save={save}
+    />
+  );
 }
 
 export function OnHandCell(props: CellProps) {
@@ -61,18 +115,22 @@ export function OnHandCell(props: CellProps) {
     if (!/^\d{1,7}$/.test(narrow(text))) throw new InputError('Must be a number of copies, such as 0 or 12.');
     return change(props, { stock: Number(narrow(text)) });
   };
-  return <NumberForm label={`Copies on hand of ${nameOf(props.item.book)}`} value={`${props.item.on_hand}`} save={save} />;
+  return (
+    <NumberForm label={`Copies on hand of ${nameOf(props.item.book)}`} value={`${props.item.on_hand}`} save={save} />
+  );
 }
 
 const COVER_SIDE_MAX_PIXELS = 1200;
 
 // A photograph exceeds the server's size limit, and its metadata may tell where it was taken.
 async function reduceImage(file: File) {
-  const image = await createImageBitmap(file).catch(() => { throw new InputError('Choose a JPEG, PNG or WebP image.'); });
+  const image = await createImageBitmap(file).catch(() => {
+    throw new InputError('Choose a JPEG, PNG or WebP image.');
+  });
   const scale = Math.min(1, COVER_SIDE_MAX_PIXELS / Math.max(image.width, image.height));
   const canvas = new OffscreenCanvas(Math.ceil(image.width * scale), Math.ceil(image.height * scale));
   const context = canvas.getContext('2d')!;
-  context.fillStyle = 'white';  // JPEG has no transparency.
+  context.fillStyle = 'white'; // JPEG has no transparency.
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.imageSmoothingQuality = 'high';
   context.drawImage(image, 0, 0, canvas.width, canvas.height);
@@ -83,25 +141,60 @@ export function CoverButtons({ item: { book }, report }: CellProps) {
   const input = useRef<HTMLInputElement>(null);
   const { mutate, isPending } = useMutation({
     mutationFn: async (file: File | null) => {
-      await renewSession();  // The server accepts a large body only when signed in.
-      await fetchJson(`${BOOKS}/${book.id}/cover`, file ? { method: 'POST', body: await reduceImage(file), headers: { 'Content-Type': 'application/octet-stream' } } : { method: 'DELETE' });
+      await renewSession(); // The server accepts a large body only when signed in.
+      await fetchJson(
+        `${BOOKS}/${book.id}/cover`,
+        file
+          ? { method: 'POST', body: await reduceImage(file), headers: { 'Content-Type': 'application/octet-stream' } }
+          : { method: 'DELETE' },
+      );
     },
     onSuccess: (_, file) => report(`The cover of ${nameOf(book)} is ${file ? 'saved' : 'removed'}.`),
     onError: (error) => report(`Cover of ${nameOf(book)}: ${errorMessage(error)}`, true),
   });
-  return <>
-    <button className="button text" aria-label={`Upload cover of ${nameOf(book)}`} aria-disabled={isPending} onClick={() => isPending || input.current!.click()}>Upload cover</button>
-    <input ref={input} type="file" accept="image/jpeg,image/png,image/webp" hidden onChange={({ target }) => { if (target.files?.[0]) mutate(target.files[0]); target.value = ''; }} />
-    {book.cover && <button className="button text" aria-label={`Remove cover of ${nameOf(book)}`} onClick={() => confirm(`Remove the cover of ${nameOf(book)}?`) && mutate(null)}>Remove cover</button>}
-  </>;
+  return (
+    <>
+      <button
+        className="button text"
+        aria-label={`Upload cover of ${nameOf(book)}`}
+        aria-disabled={isPending}
+        onClick={() => isPending || input.current!.click()}
+      >
+        Upload cover
+      </button>
+      <input
+        ref={input}
+        type="file"
+        accept="image/jpeg,image/png,image/webp"
+        hidden
+        onChange={({ target }) => {
+          if (target.files?.[0]) mutate(target.files[0]);
+          target.value = '';
+        }}
+      />
+      {book.cover && (
+        <button
+          className="button text"
+          aria-label={`Remove cover of ${nameOf(book)}`}
+          onClick={() => confirm(`Remove the cover of ${nameOf(book)}?`) && mutate(null)}
+        >
+          Remove cover
+        </button>
+      )}
+    </>
+  );
 }
 
 export const TitleCell = ({ item: { book } }: CellProps) => (
   <div className="book-title">
     <Cover {...book} />
     <div>
-      <b><bdi>{nameOf(book)}</bdi></b>
-      <p><bdi>{book.authors.join(', ')}</bdi></p>
+      <b>
+        <bdi>{nameOf(book)}</bdi>
+      </b>
+      <p>
+        <bdi>{book.authors.join(', ')}</bdi>
+      </p>
       <p className="soft">{book.id}</p>
     </div>
   </div>

@@ -6,35 +6,84 @@ export type BookRecord = Schema<'BookRecord'>;
 export type Contributor = Schema<'Contributor'>;
 
 export const CONDITIONS: Record<Schema<'Condition'>, string> = {
-  new: 'New', like_new: 'Used, like new', very_good: 'Used, very good', good: 'Used, good', acceptable: 'Used, acceptable', poor: 'Used, poor', used: 'Used',
+  new: 'New',
+  like_new: 'Used, like new',
+  very_good: 'Used, very good',
+  good: 'Used, good',
+  acceptable: 'Used, acceptable',
+  poor: 'Used, poor',
+  used: 'Used',
 };
 export const BINDINGS: Record<Schema<'Binding'> | '', string> = {
-  '': 'Unknown', hardcover: 'Hardcover', paperback: 'Paperback', board_book: 'Board book', spiral: 'Spiral-bound', leather: 'Leather-bound', audio: 'Audiobook', other: 'Other',
+  '': 'Unknown',
+  hardcover: 'Hardcover',
+  paperback: 'Paperback',
+  board_book: 'Board book',
+  spiral: 'Spiral-bound',
+  leather: 'Leather-bound',
+  audio: 'Audiobook',
+  other: 'Other',
 };
 export const AVAILABILITIES: Record<Schema<'SupplierAvailability'> | '', string> = {
-  '': 'Unknown', available: 'Available', forthcoming: 'Not yet published', temporarily_unavailable: 'Temporarily unavailable', out_of_print: 'Out of print',
+  '': 'Unknown',
+  available: 'Available',
+  forthcoming: 'Not yet published',
+  temporarily_unavailable: 'Temporarily unavailable',
+  out_of_print: 'Out of print',
 };
 export const ROLES: Record<Schema<'ContributorRole'>, string> = {
-  editor: 'Editor', translator: 'Translator', illustrator: 'Illustrator', photographer: 'Photographer', introduction: 'Introduction', narrator: 'Narrator', other: 'Other',
+  editor: 'Editor',
+  translator: 'Translator',
+  illustrator: 'Illustrator',
+  photographer: 'Photographer',
+  introduction: 'Introduction',
+  narrator: 'Narrator',
+  other: 'Other',
 };
 
 // Returns " (used, good)" for a used copy and '' for a new book, to follow its title.
-export const conditionSuffix = (condition: Schema<'Condition'> = 'new') => (condition === 'new' ? '' : ` (${CONDITIONS[condition].toLowerCase()})`);
+export const conditionSuffix = (condition: Schema<'Condition'> = 'new') =>
+  condition === 'new' ? '' : ` (${CONDITIONS[condition].toLowerCase()})`;
 
 const TEXTS = [
-  'id', 'isbn13', 'title', 'subtitle', 'publisher', 'binding', 'publication_date', 'language', 'description', 'supplier_availability', 'condition', 'condition_note', 'cover_url',
-  'edition', 'shelf_location', 'embargo_date',
+  'id',
+  'isbn13',
+  'title',
+  'subtitle',
+  'publisher',
+  'binding',
+  'publication_date',
+  'language',
+  'description',
+  'supplier_availability',
+  'condition',
+  'condition_note',
+  'cover_url',
+  'edition',
+  'shelf_location',
+  'embargo_date',
 ] as const;
 const INTEGERS = ['year', 'stock', 'page_count', 'sales_rank'] as const;
 const LISTS = ['authors', 'other_titles', 'subjects', 'barcodes'] as const;
 
 // A field is named by its JSON Pointer, without the first slash. A list has one item per line.
-export type FieldName = typeof TEXTS[number] | typeof LISTS[number] | typeof INTEGERS[number] | 'staff_pick' | 'series/name' | 'series/volume' | 'price/minor' | 'price/currency';
+export type FieldName =
+  | (typeof TEXTS)[number]
+  | (typeof LISTS)[number]
+  | (typeof INTEGERS)[number]
+  | 'staff_pick'
+  | 'series/name'
+  | 'series/volume'
+  | 'price/minor'
+  | 'price/currency';
 export type Texts = Record<FieldName, string>;
 export type FieldErrors = Partial<Record<FieldName | 'contributors', string>>;
 
 export function textsOf(book: BookRecord): Texts {
-  const simple = Object.fromEntries([...[...TEXTS, ...INTEGERS].map((name) => [name, `${book[name] ?? ''}`]), ...LISTS.map((name) => [name, book[name]?.join('\n') ?? ''])]) as Texts;
+  const simple = Object.fromEntries([
+    ...[...TEXTS, ...INTEGERS].map((name) => [name, `${book[name] ?? ''}`]),
+    ...LISTS.map((name) => [name, book[name]?.join('\n') ?? '']),
+  ]) as Texts;
   return {
     ...simple,
     language: simple.language === 'und' ? '' : simple.language,
@@ -69,7 +118,9 @@ export function recordOf(texts: Texts, contributors: Contributor[]): { book: Boo
   };
   const currency = currencyOf(texts);
   const minor = minorUnits(texts['price/minor'], currency);
-  if (minor === null) errors['price/minor'] = `Must be an amount such as ${plain({ currency, minor: 1250 })}, without thousands separators.`;
+  if (minor === null)
+    errors['price/minor'] =
+      `Must be an amount such as ${plain({ currency, minor: 1250 })}, without thousands separators.`;
   const book = {
     ...Object.fromEntries(TEXTS.map((name) => [name, texts[name].trim() || undefined])),
     ...Object.fromEntries(LISTS.map((name) => [name, texts[name].split('\n')])),
@@ -85,8 +136,27 @@ export function recordOf(texts: Texts, contributors: Contributor[]): { book: Boo
 
 // Assigns the server's errors to fields. An error in an item belongs to its list.
 export const fieldErrorsOf = (errors: { pointer: string; detail?: string }[]): FieldErrors =>
-  Object.fromEntries(errors.map(({ pointer, detail = 'Is not valid.' }) => [pointer.slice(1).replace(/\/\d+.*/, ''), detail]));
+  Object.fromEntries(
+    errors.map(({ pointer, detail = 'Is not valid.' }) => [pointer.slice(1).replace(/\/\d+.*/, ''), detail]),
+  );
 
 // Returns a used copy of `book`, without what belongs to one offer: its id, price, note and labels.
-export const usedCopyOf = ({ id, revision, on_hand, committed, available, condition_note, barcodes, supplier_availability, shelf_location, staff_pick, protected_fields, ...book }: BookRecord): BookRecord =>
-  ({ ...book, condition: 'good', stock: 1, price: { currency: book.price.currency, minor: 0 } });
+export const usedCopyOf = ({
+  id,
+  revision,
+  on_hand,
+  committed,
+  available,
+  condition_note,
+  barcodes,
+  supplier_availability,
+  shelf_location,
+  staff_pick,
+  protected_fields,
+  ...book
+}: BookRecord): BookRecord => ({
+  ...book,
+  condition: 'good',
+  stock: 1,
+  price: { currency: book.price.currency, minor: 0 },
+});

@@ -2,70 +2,167 @@
 import { useEffect, useId, useRef, useState, type FormEvent, type ReactNode } from 'react';
 import { ApiError, errorMessage, fetchJson } from '../api';
 import {
-  AVAILABILITIES, BINDINGS, CONDITIONS, ROLES, currencyOf, fieldErrorsOf, recordOf, textsOf,
-  type BookRecord, type Contributor, type FieldErrors, type FieldName,
+  AVAILABILITIES,
+  BINDINGS,
+  CONDITIONS,
+  ROLES,
+  currencyOf,
+  fieldErrorsOf,
+  recordOf,
+  textsOf,
+  type BookRecord,
+  type Contributor,
+  type FieldErrors,
+  type FieldName,
 } from './book_fields';
 import { Checkbox } from '../components';
 
 export const BOOKS = '/admin/v1/books';
-const SAVE_TIMEOUT_MS = 45_000;  // Saving also rebuilds the search vocabulary.
+const SAVE_TIMEOUT_MS = 45_000; // Saving also rebuilds the search vocabulary.
 
-const options = (names: Record<string, string>) => Object.entries(names).map(([value, name]) => <option key={value} value={value}>{name}</option>);
+const options = (names: Record<string, string>) =>
+  Object.entries(names).map(([value, name]) => (
+    <option key={value} value={value}>
+      {name}
+    </option>
+  ));
 
-export interface FieldOptions { hint?: string; type?: 'date'; choices?: Record<string, string>; rows?: number; wide?: boolean; inputMode?: 'decimal' | 'numeric' | 'url' }
+export interface FieldOptions {
+  hint?: string;
+  type?: 'date';
+  choices?: Record<string, string>;
+  rows?: number;
+  wide?: boolean;
+  inputMode?: 'decimal' | 'numeric' | 'url';
+}
 
-export function Field({ label, value, error, onChange, hint, type, choices, rows, wide, inputMode }: FieldOptions & { label: string; value: string; error?: string; onChange: (value: string) => void }) {
+export function Field({
+  label,
+  value,
+  error,
+  onChange,
+  hint,
+  type,
+  choices,
+  rows,
+  wide,
+  inputMode,
+}: FieldOptions & { label: string; value: string; error?: string; onChange: (value: string) => void }) {
   const id = useId();
   const control = {
-    id, value, 'aria-invalid': error !== undefined, 'aria-describedby': `${id}-help`, autoComplete: 'off',
+    id,
+    value,
+    'aria-invalid': error !== undefined,
+    'aria-describedby': `${id}-help`,
+    autoComplete: 'off',
     onChange: (event: { target: { value: string } }) => onChange(event.target.value),
   };
   return (
     <div className={wide ? 'field wide' : 'field'}>
       <label htmlFor={id}>{label}</label>
-      {choices ? <select {...control}>{options(choices)}</select> : rows ? <textarea {...control} rows={rows} dir="auto" /> : <input {...control} type={type} inputMode={inputMode} dir="auto" />}
-      <span id={`${id}-help`} className={error ? 'error' : 'hint'}>{error ?? hint}</span>
+      {choices ? (
+        <select {...control}>{options(choices)}</select>
+      ) : rows ? (
+        <textarea {...control} rows={rows} dir="auto" />
+      ) : (
+        <input {...control} type={type} inputMode={inputMode} dir="auto" />
+      )}
+      <span id={`${id}-help`} className={error ? 'error' : 'hint'}>
+        {error ?? hint}
+      </span>
     </div>
   );
 }
 
-function Contributors({ people, error, onChange }: { people: Contributor[]; error?: string; onChange: (people: Contributor[]) => void }) {
-  const change = (index: number, part: Partial<Contributor>) => onChange(people.map((person, i) => (i === index ? { ...person, ...part } : person)));
+function Contributors({
+  people,
+  error,
+  onChange,
+}: {
+  people: Contributor[];
+  error?: string;
+  onChange: (people: Contributor[]) => void;
+}) {
+  const change = (index: number, part: Partial<Contributor>) =>
+    onChange(people.map((person, i) => (i === index ? { ...person, ...part } : person)));
   return (
     <div className="contributors">
       {people.map(({ name, role }, i) => (
         <div key={i} className="book-fields">
-          <Field label={`Contributor ${i + 1}`} value={name} error={error} hint="Clear the name to remove it." wide onChange={(value) => change(i, { name: value })} />
-          <Field label={`Role ${i + 1}`} value={role} choices={ROLES} onChange={(value) => change(i, { role: value as Contributor['role'] })} />
+          <Field
+            label={`Contributor ${i + 1}`}
+            value={name}
+            error={error}
+            hint="Clear the name to remove it."
+            wide
+            onChange={(value) => change(i, { name: value })}
+          />
+          <Field
+            label={`Role ${i + 1}`}
+            value={role}
+            choices={ROLES}
+            onChange={(value) => change(i, { role: value as Contributor['role'] })}
+          />
         </div>
       ))}
-      <button type="button" className="button text" onClick={() => onChange([...people, { name: '', role: 'translator' }])}>Add a translator, editor or other contributor</button>
+      <button
+        type="button"
+        className="button text"
+        onClick={() => onChange([...people, { name: '', role: 'translator' }])}
+      >
+        Add a translator, editor or other contributor
+      </button>
     </div>
   );
 }
 
-const Group = ({ name, children }: { name: string; children: ReactNode }) => <fieldset><legend>{name}</legend><div className="book-fields">{children}</div></fieldset>;
+const Group = ({ name, children }: { name: string; children: ReactNode }) => (
+  <fieldset>
+    <legend>{name}</legend>
+    <div className="book-fields">{children}</div>
+  </fieldset>
+);
 
-const ProtectedFields = ({ names, released, onChange }: { names: string[]; released: string[]; onChange: (released: string[]) => void }) => (
+const ProtectedFields = ({
+  names,
+  released,
+  onChange,
+}: {
+  names: string[];
+  released: string[];
+  onChange: (released: string[]) => void;
+}) => (
   <fieldset>
     <legend>Your edits</legend>
     <p className="soft">Supplier feeds do not change these fields. Release one to let the next feed replace it.</p>
-    <div className="book-fields">{names.map((name) => (
-      <Checkbox key={name} checked={released.includes(name)} onChange={(checked) => onChange(checked ? [...released, name] : released.filter((each) => each !== name))}>
-        Release {name.replace('_url', '').replaceAll('_', ' ')}
-      </Checkbox>
-    ))}</div>
+    <div className="book-fields">
+      {names.map((name) => (
+        <Checkbox
+          key={name}
+          checked={released.includes(name)}
+          onChange={(checked) => onChange(checked ? [...released, name] : released.filter((each) => each !== name))}
+        >
+          Release {name.replace('_url', '').replaceAll('_', ' ')}
+        </Checkbox>
+      ))}
+    </div>
   </fieldset>
 );
 
 export function saveBook(book: BookRecord, original: BookRecord) {
   const request = { body: JSON.stringify(book), headers: { 'Content-Type': 'application/json' } };
-  if (original.revision === undefined) return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);
-  return fetchJson<BookRecord>(`${BOOKS}/${original.id}`, { ...request, method: 'PUT', headers: { ...request.headers, 'If-Match': `"${original.revision}"` } }, SAVE_TIMEOUT_MS);
+  if (original.revision === undefined)
+    return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);
+  return fetchJson<BookRecord>(
+    `${BOOKS}/${original.id}`,
+    { ...request, method: 'PUT', headers: { ...request.headers, 'If-Match': `"${original.revision}"` } },
+    SAVE_TIMEOUT_MS,
+  );
 }
 
 // Returns true if the open form has no unsaved input, or the operator agrees to discard it.
-export const mayCloseForm = () => !document.querySelector('.book-form[data-unsaved=true]') || confirm('Discard your unsaved changes to this book?');
+export const mayCloseForm = () =>
+  !document.querySelector('.book-form[data-unsaved=true]') || confirm('Discard your unsaved changes to this book?');
 
 // Requires a confirmation before a link, a reload or closing the tab discards the input.
 function useLeaveConfirmation(unsaved: boolean) {
@@ -74,7 +171,13 @@ function useLeaveConfirmation(unsaved: boolean) {
     const listeners = new AbortController();
     const listening = { capture: true, signal: listeners.signal };
     addEventListener('beforeunload', (event) => event.preventDefault(), listening);
-    addEventListener('click', (event) => { if ((event.target as Element).closest('a[href^="/"]') && !mayCloseForm()) event.preventDefault(); }, listening);
+    addEventListener(
+      'click',
+      (event) => {
+        if ((event.target as Element).closest('a[href^="/"]') && !mayCloseForm()) event.preventDefault();
+      },
+      listening,
+    );
     return () => listeners.abort();
   }, [unsaved]);
 }
@@ -86,7 +189,8 @@ function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) 
   const [released, setReleased] = useState<string[]>([]);
   const [failure, setFailure] = useState<{ errors: FieldErrors; message?: string; outdated?: boolean }>({ errors: {} });
   const [saving, setSaving] = useState(false);
-  const reject = (errors: FieldErrors) => setFailure({ errors, message: 'Nothing was saved. Correct the marked fields.' });
+  const reject = (errors: FieldErrors) =>
+    setFailure({ errors, message: 'Nothing was saved. Correct the marked fields.' });
   const save = async (event: FormEvent) => {
     event.preventDefault();
     if (saving) return;
@@ -97,40 +201,94 @@ function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) 
       onSaved(await saveBook({ ...book, release_fields: released }, original));
     } catch (error) {
       if (error instanceof ApiError && error.errors.length > 0) reject(fieldErrorsOf(error.errors));
-      else setFailure({ errors: {}, message: errorMessage(error), outdated: error instanceof ApiError && error.status === 412 });
+      else
+        setFailure({
+          errors: {},
+          message: errorMessage(error),
+          outdated: error instanceof ApiError && error.status === 412,
+        });
     }
     setSaving(false);
   };
   const field = (name: FieldName, label: string, more: FieldOptions = {}) => (
-    <Field label={label} value={texts[name]} error={failure.errors[name]} onChange={(value) => setTexts((all) => ({ ...all, [name]: value }))} {...more} />
+    <Field
+      label={label}
+      value={texts[name]}
+      error={failure.errors[name]}
+      onChange={(value) => setTexts((all) => ({ ...all, [name]: value }))}
+      {...more}
+    />
   );
-  const unsaved = !saving && JSON.stringify([texts, people, released]) !== JSON.stringify([textsOf(original), original.contributors ?? [], []]);
+  const unsaved =
+    !saving &&
+    JSON.stringify([texts, people, released]) !== JSON.stringify([textsOf(original), original.contributors ?? [], []]);
   useLeaveConfirmation(unsaved);
-  return { currency: currencyOf(texts), unsaved, people, setPeople, released, setReleased, failure, saving, save, field };
+  return {
+    currency: currencyOf(texts),
+    unsaved,
+    people,
+    setPeople,
+    released,
+    setReleased,
+    failure,
+    saving,
+    save,
+    field,
+  };
 }
 
 const stockHint = ({ on_hand, committed, available }: BookRecord) =>
   `${on_hand} on hand, ${committed} to ship, ${available} available. Count the unshipped copies too, or leave empty.`;
 
 // `children` are further buttons. `onReload` replaces the form with the stored book.
-export function BookForm({ book, onSaved, onReload, children }: { book: BookRecord; onSaved: (book: BookRecord) => void; onReload?: () => void; children: ReactNode }) {
-  const { currency, unsaved, people, setPeople, released, setReleased, failure, saving, save, field } = useBookForm(book, onSaved);
+export function BookForm({
+  book,
+  onSaved,
+  onReload,
+  children,
+}: {
+  book: BookRecord;
+  onSaved: (book: BookRecord) => void;
+  onReload?: () => void;
+  children: ReactNode;
+}) {
+  const { currency, unsaved, people, setPeople, released, setReleased, failure, saving, save, field } = useBookForm(
+    book,
+    onSaved,
+  );
   const form = useRef<HTMLFormElement>(null);
   // Not a field: the next barcode that is scanned would be typed into it and saved.
-  useEffect(() => { form.current?.focus(); form.current?.parentElement?.scrollIntoView(); }, []);
+  useEffect(() => {
+    form.current?.focus();
+    form.current?.parentElement?.scrollIntoView();
+  }, []);
   useEffect(() => form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus(), [failure]);
   const adding = book.revision === undefined;
   const lines = { rows: 2, hint: 'One per line.' };
   return (
-    <form ref={form} className="book-form" data-unsaved={unsaved} tabIndex={-1} aria-label={adding ? 'New book' : 'Book'} onSubmit={save}>
+    <form
+      ref={form}
+      className="book-form"
+      data-unsaved={unsaved}
+      tabIndex={-1}
+      aria-label={adding ? 'New book' : 'Book'}
+      onSubmit={save}
+    >
       <Group name="Offer">
         {field('price/minor', currency ? `Price in ${currency}` : 'Price', { inputMode: 'decimal' })}
         {field('price/currency', 'Currency code', { hint: 'Such as EUR or USD.' })}
-        {field('stock', 'Current stock count', { inputMode: 'numeric', hint: adding ? 'Copies on hand.' : stockHint(book) })}
+        {field('stock', 'Current stock count', {
+          inputMode: 'numeric',
+          hint: adding ? 'Copies on hand.' : stockHint(book),
+        })}
         {field('condition', 'Condition', { choices: CONDITIONS })}
         {field('condition_note', 'Note on this copy', { rows: 2, wide: true, hint: 'Shoppers see it.' })}
         {field('supplier_availability', 'At the supplier', { choices: AVAILABILITIES })}
-        {field('embargo_date', 'Not for sale before', { type: 'date', wide: true, hint: 'The day on which an embargo ends.' })}
+        {field('embargo_date', 'Not for sale before', {
+          type: 'date',
+          wide: true,
+          hint: 'The day on which an embargo ends.',
+        })}
         {field('shelf_location', 'Shelf', { hint: 'For the pick list. Shoppers do not see it.' })}
         {field('staff_pick', 'Staff pick', { choices: { '': 'No', yes: 'Yes' }, hint: 'Shown on the home page.' })}
         {field('sales_rank', 'Sales rank', { inputMode: 'numeric', hint: '1 sells best.' })}
@@ -155,16 +313,33 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
         {field('edition', 'Edition statement', { hint: 'Such as 2nd, revised.' })}
         {field('page_count', 'Pages', { inputMode: 'numeric' })}
         {field('publisher', 'Publisher', { wide: true })}
-        {field('cover_url', 'Cover URL', { inputMode: 'url', wide: true, hint: 'The image is downloaded after saving.' })}
+        {field('cover_url', 'Cover URL', {
+          inputMode: 'url',
+          wide: true,
+          hint: 'The image is downloaded after saving.',
+        })}
         {field('barcodes', 'Other barcodes', { ...lines, wide: true })}
         <Contributors people={people} error={failure.errors.contributors} onChange={setPeople} />
       </Group>
-      {book.protected_fields && <ProtectedFields names={book.protected_fields} released={released} onChange={setReleased} />}
-      {failure.message && <div className="notice bad">
-        <p role="alert">{failure.message}</p>
-        {failure.outdated && <button type="button" className="button text" onClick={onReload}>Discard my changes and load the current book</button>}
-      </div>}
-      <div className="actions"><button className="button" aria-disabled={saving}>Save</button>{children}</div>
+      {book.protected_fields && (
+        <ProtectedFields names={book.protected_fields} released={released} onChange={setReleased} />
+      )}
+      {failure.message && (
+        <div className="notice bad">
+          <p role="alert">{failure.message}</p>
+          {failure.outdated && (
+            <button type="button" className="button text" onClick={onReload}>
+              Discard my changes and load the current book
+            </button>
+          )}
+        </div>
+      )}
+      <div className="actions">
+        <button className="button" aria-disabled={saving}>
+          Save
+        </button>
+        {children}
+      </div>
     </form>
   );
 }

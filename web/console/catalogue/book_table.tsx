@@ -1,5 +1,12 @@
 // The catalogue's table. The server sorts and filters its rows.
-import { createColumnHelper, flexRender, getCoreRowModel, useReactTable, type CellContext, type Header } from '@tanstack/react-table';
+import {
+  createColumnHelper,
+  flexRender,
+  getCoreRowModel,
+  useReactTable,
+  type CellContext,
+  type Header,
+} from '@tanstack/react-table';
 import type { ComponentType } from 'react';
 import { nameOf } from './book';
 import { CoverButtons, OnHandCell, PriceCell, TitleCell, type CellProps } from './book_cells';
@@ -8,14 +15,27 @@ import type { ReportOutcome } from '../outcome';
 import { useHasScope } from '../session';
 
 type Item = CellProps['item'];
-interface Actions { report: ReportOutcome; edit: (id: string) => void }
+interface Actions {
+  report: ReportOutcome;
+  edit: (id: string) => void;
+}
 
-const ActionsCell = (props: CellProps & Actions) => <>
-  <button className="button text" aria-label={`Change ${nameOf(props.item.book)}`} onClick={() => props.edit(props.item.book.id)}>Change</button>
-  <CoverButtons {...props} />
-</>;
+const ActionsCell = (props: CellProps & Actions) => (
+  <>
+    <button
+      className="button text"
+      aria-label={`Change ${nameOf(props.item.book)}`}
+      onClick={() => props.edit(props.item.book.id)}
+    >
+      Change
+    </button>
+    <CoverButtons {...props} />
+  </>
+);
 
-const cellOf = (Cell: ComponentType<CellProps & Actions>) => <T,>({ row, table }: CellContext<Item, T>) => <Cell item={row.original} {...table.options.meta as Actions} />;
+const cellOf =
+  (Cell: ComponentType<CellProps & Actions>) =>
+  <T,>({ row, table }: CellContext<Item, T>) => <Cell item={row.original} {...(table.options.meta as Actions)} />;
 
 const columns = createColumnHelper<Item>();
 // The id of a sortable column is its name in the API's parameter `sort`.
@@ -24,27 +44,50 @@ const COLUMNS = [
   columns.accessor('book.price.minor', { id: 'price', header: 'Price', cell: cellOf(PriceCell) }),
   columns.accessor('on_hand', { header: 'On hand', cell: cellOf(OnHandCell) }),
   columns.accessor('committed', { header: 'To ship', cell: ({ getValue }) => count(getValue()), enableSorting: false }),
-  columns.accessor('available', { header: 'Available', cell: ({ getValue }) => (getValue() > 0 ? count(getValue()) : 'Sold out') }),
+  columns.accessor('available', {
+    header: 'Available',
+    cell: ({ getValue }) => (getValue() > 0 ? count(getValue()) : 'Sold out'),
+  }),
   columns.display({ id: 'actions', header: 'Actions', cell: cellOf(ActionsCell) }),
 ];
 
-function ColumnHeader({ header: { column }, onSort }: { header: Header<Item, unknown>; onSort: (sort: string) => void }) {
+function ColumnHeader({
+  header: { column },
+  onSort,
+}: {
+  header: Header<Item, unknown>;
+  onSort: (sort: string) => void;
+}) {
   const name = `${column.columnDef.header}`;
   const sorted = column.getIsSorted();
   return (
     <th scope="col" aria-sort={sorted ? `${sorted}ending` : undefined}>
-      {column.getCanSort() ? <button className="plain" onClick={() => onSort(sorted === 'asc' ? `-${column.id}` : column.id)}>{name}</button> : name}
+      {column.getCanSort() ? (
+        <button className="plain" onClick={() => onSort(sorted === 'asc' ? `-${column.id}` : column.id)}>
+          {name}
+        </button>
+      ) : (
+        name
+      )}
       {sorted && <span aria-hidden>{sorted === 'asc' ? ' ↑' : ' ↓'}</span>}
     </th>
   );
 }
 
-export function BookTable({ items, sort, onSort, ...actions }: Actions & { items: Item[]; sort: string; onSort: (sort: string) => void }) {
+export function BookTable({
+  items,
+  sort,
+  onSort,
+  ...actions
+}: Actions & { items: Item[]; sort: string; onSort: (sort: string) => void }) {
   const table = useReactTable({
     data: items,
     columns: COLUMNS,
     meta: actions,
-    state: { sorting: [{ id: sort.replace('-', ''), desc: sort.startsWith('-') }], columnVisibility: { actions: useHasScope('catalogue') } },
+    state: {
+      sorting: [{ id: sort.replace('-', ''), desc: sort.startsWith('-') }],
+      columnVisibility: { actions: useHasScope('catalogue') },
+    },
     manualSorting: true,
     manualPagination: true,
     getRowId: ({ book }) => book.id,
@@ -52,12 +95,24 @@ export function BookTable({ items, sort, onSort, ...actions }: Actions & { items
   });
   return (
     <table className="book-table" aria-label="Books">
-      <thead><tr>{table.getFlatHeaders().map((header) => <ColumnHeader key={header.id} header={header} onSort={onSort} />)}</tr></thead>
-      <tbody>{table.getRowModel().rows.map((row) => (
-        <tr key={row.id}>{row.getVisibleCells().map(({ id, column: { columnDef }, getContext }) => (
-          <td key={id} data-label={columnDef.header}>{flexRender(columnDef.cell, getContext())}</td>
-        ))}</tr>
-      ))}</tbody>
+      <thead>
+        <tr>
+          {table.getFlatHeaders().map((header) => (
+            <ColumnHeader key={header.id} header={header} onSort={onSort} />
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {table.getRowModel().rows.map((row) => (
+          <tr key={row.id}>
+            {row.getVisibleCells().map(({ id, column: { columnDef }, getContext }) => (
+              <td key={id} data-label={columnDef.header}>
+                {flexRender(columnDef.cell, getContext())}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
     </table>
   );
 }

@@ -10,18 +10,43 @@ import { useOutcome } from '../outcome';
 import { onFields, useFilters, useResource } from '../requests';
 import { NeedsScope } from '../session';
 
-function Filters({ filter, onSearch }: { filter: ReturnType<typeof useFilters>['filter']; onSearch: (text: string) => void }) {
+function Filters({
+  filter,
+  onSearch,
+}: {
+  filter: ReturnType<typeof useFilters>['filter'];
+  onSearch: (text: string) => void;
+}) {
   const input = useRef<HTMLInputElement>(null);
   const text = filter('q').value;
-  useEffect(() => { input.current!.value = text; }, [text]);
+  useEffect(() => {
+    input.current!.value = text;
+  }, [text]);
   // The text is selected, so that the next scanned barcode replaces it.
-  const search = onFields(({ book }) => { onSearch(book.trim()); input.current!.select(); });
+  const search = onFields(({ book }) => {
+    onSearch(book.trim());
+    input.current!.select();
+  });
   return (
     <form role="search" className="fields" onSubmit={search}>
-      <div className="field"><label htmlFor="book">Find a book</label>
-        <input ref={input} id="book" name="book" placeholder="title, author or ISBN" maxLength={200} autoComplete="off" spellCheck={false} /></div>
+      <div className="field">
+        <label htmlFor="book">Find a book</label>
+        <input
+          ref={input}
+          id="book"
+          name="book"
+          placeholder="title, author or ISBN"
+          maxLength={200}
+          autoComplete="off"
+          spellCheck={false}
+        />
+      </div>
       <button className="button second">Find</button>
-      <Field label="Stock" choices={{ '': 'Any', available: 'Available', low: 'Three or fewer', sold_out: 'Sold out' }} {...filter('stock')} />
+      <Field
+        label="Stock"
+        choices={{ '': 'Any', available: 'Available', low: 'Three or fewer', sold_out: 'Sold out' }}
+        {...filter('stock')}
+      />
       <Field label="New or used" choices={{ '': 'Any', new: 'New', used: 'Used' }} {...filter('condition')} />
       <Field label="Cover image" choices={{ '': 'Any', missing: 'Missing' }} {...filter('cover')} />
     </form>
@@ -33,7 +58,14 @@ function useBookPage(query: string) {
   const [position, setPosition] = useState({ query, cursors: [] as string[] });
   if (position.query !== query) setPosition({ query, cursors: [] });
   const { cursors } = position;
-  const { data: page, error, outdated, reload } = useResource<Schema<'StockList'>>(`${BOOKS}?limit=25${query}${cursors.length > 0 ? `&cursor=${cursors.at(-1)}` : ''}`);
+  const {
+    data: page,
+    error,
+    outdated,
+    reload,
+  } = useResource<Schema<'StockList'>>(
+    `${BOOKS}?limit=25${query}${cursors.length > 0 ? `&cursor=${cursors.at(-1)}` : ''}`,
+  );
   const show = (next: string[]) => {
     setPosition({ query, cursors: next });
     document.getElementById('main')!.focus();
@@ -42,9 +74,17 @@ function useBookPage(query: string) {
   const next = page?.next_cursor;
   const pager = (next || cursors.length > 0) && (
     <nav className="actions" aria-label="Pages">
-      {cursors.length > 0 && <button className="button second" onClick={() => show(cursors.slice(0, -1))}>Previous</button>}
+      {cursors.length > 0 && (
+        <button className="button second" onClick={() => show(cursors.slice(0, -1))}>
+          Previous
+        </button>
+      )}
       <span>Page {cursors.length + 1}</span>
-      {next && <button className="button second" disabled={outdated} onClick={() => show([...cursors, next])}>Next</button>}
+      {next && (
+        <button className="button second" disabled={outdated} onClick={() => show([...cursors, next])}>
+          Next
+        </button>
+      )}
     </nav>
   );
   return { page, error, outdated, reload, pager };
@@ -56,7 +96,9 @@ export function Catalogue() {
   const { report, announce, outcome } = useOutcome(reload);
   const [edited, setEdited] = useState<EditedBook>();
   const main = useRef<HTMLElement>(null);
-  const edit = (next?: EditedBook) => { if (next !== edited && mayCloseForm()) setEdited(next); };
+  const edit = (next?: EditedBook) => {
+    if (next !== edited && mayCloseForm()) setEdited(next);
+  };
   const onDone = (message: string, addedId?: string) => {
     // Another page or form may have been opened while the request ran.
     if (!main.current) return;
@@ -69,15 +111,36 @@ export function Catalogue() {
       <div className="tools">
         <h1>Catalogue and stock</h1>
         <NeedsScope scope="catalogue" task="Changing books and stock">
-          {typeof edited !== 'object' && <button className="button" onClick={async () => edit(await emptyBook())}>Add a book</button>}
+          {typeof edited !== 'object' && (
+            <button className="button" onClick={async () => edit(await emptyBook())}>
+              Add a book
+            </button>
+          )}
         </NeedsScope>
       </div>
-      <Filters filter={filter} onSearch={(text) => { edit(); filter('q').onChange(text); }} />
+      <Filters
+        filter={filter}
+        onSearch={(text) => {
+          edit();
+          filter('q').onChange(text);
+        }}
+      />
       {outcome}
       {edited && <BookEditor book={edited} onDone={onDone} onCopy={edit} />}
       <LoadError error={error} retry={reload} />
-      <p role="status">{page?.items.length === 0 && (query ? 'No book matches.' : 'There are no books yet. Add one, or import a file.')}</p>
-      {page && page.items.length > 0 && <BookTable items={page.items} sort={filter('sort').value || 'title'} onSort={filter('sort').onChange} report={announce} edit={edit} />}
+      <p role="status">
+        {page?.items.length === 0 &&
+          (query ? 'No book matches.' : 'There are no books yet. Add one, or import a file.')}
+      </p>
+      {page && page.items.length > 0 && (
+        <BookTable
+          items={page.items}
+          sort={filter('sort').value || 'title'}
+          onSort={filter('sort').onChange}
+          report={announce}
+          edit={edit}
+        />
+      )}
       {pager}
     </main>
   );

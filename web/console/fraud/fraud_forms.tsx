@@ -9,22 +9,39 @@ type Run = (change: () => Promise<string>) => void;
 function Select({ label, name, options }: { label: string; name: string; options: Record<string, string> }) {
   const id = useId();
   return (
-    <div className="field"><label htmlFor={id}>{label}</label>
-      <select id={id} name={name}>{Object.entries(options).map(([value, text]) => <option key={value} value={value}>{text}</option>)}</select>
+    <div className="field">
+      <label htmlFor={id}>{label}</label>
+      <select id={id} name={name}>
+        {Object.entries(options).map(([value, text]) => (
+          <option key={value} value={value}>
+            {text}
+          </option>
+        ))}
+      </select>
     </div>
   );
 }
 
 function Input({ label, ...attributes }: { label: string } & InputHTMLAttributes<HTMLInputElement>) {
   const id = useId();
-  return <div className="field"><label htmlFor={id}>{label}</label><input id={id} autoComplete="off" {...attributes} /></div>;
+  return (
+    <div className="field">
+      <label htmlFor={id}>{label}</label>
+      <input id={id} autoComplete="off" {...attributes} />
+    </div>
+  );
 }
 
 export function LabelForm({ orderId, run }: { orderId: string; run: Run }) {
   // A date means its start in the shop's time zone, so that today is never in the future.
-  const send = ({ label, source, known }: Record<string, string>) => run(() =>
-    postJson(`/admin/v1/orders/${orderId}/label`, { label, source, ...known && { known_at: startOfDay(known).toISOString() } })
-      .then(() => `The order is labelled as ${label}.`));
+  const send = ({ label, source, known }: Record<string, string>) =>
+    run(() =>
+      postJson(`/admin/v1/orders/${orderId}/label`, {
+        label,
+        source,
+        ...(known && { known_at: startOfDay(known).toISOString() }),
+      }).then(() => `The order is labelled as ${label}.`),
+    );
   return (
     <form className="fields" aria-label="Label" onSubmit={onFields(send)}>
       <Select label="Outcome" name="label" options={{ fraud: 'fraud', genuine: 'genuine' }} />
@@ -38,8 +55,15 @@ export function LabelForm({ orderId, run }: { orderId: string; run: Run }) {
 // Takes the subject from the order `orderId`. Without an order, the operator enters a value, which
 // can only be blocked.
 export function ListForm({ orderId, subjects, run }: { orderId?: string; subjects: Record<string, string>; run: Run }) {
-  const send = ({ list = 'block', subject, value, days, note }: Record<string, string>) => run(() =>
-    postJson<ListEntry>(`/admin/v1/fraud/lists/${list}/${subject}`, { order_id: orderId, value, days: Number(days), note }).then(describeEntry));
+  const send = ({ list = 'block', subject, value, days, note }: Record<string, string>) =>
+    run(() =>
+      postJson<ListEntry>(`/admin/v1/fraud/lists/${list}/${subject}`, {
+        order_id: orderId,
+        value,
+        days: Number(days),
+        note,
+      }).then(describeEntry),
+    );
   return (
     <form className="fields" aria-label="List entry" onSubmit={onFields(send)}>
       {orderId && <Select label="List" name="list" options={{ block: 'block', allow: 'allow' }} />}

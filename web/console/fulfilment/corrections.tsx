@@ -11,50 +11,118 @@ type FormProps = ActionProps & { onClose: () => void };
 
 interface CorrectionProps extends FormProps {
   name: string;
-  path: string;  // Below the order.
+  path: string; // Below the order.
   labels: Texts;
   initial: Partial<Texts>;
   requestOf?: (texts: Texts) => object;
   note: string;
 }
 
-function CorrectionForm({ fulfilment, report, onClose, name, path, labels, initial, requestOf = (texts) => texts, note }: CorrectionProps) {
+function CorrectionForm({
+  fulfilment,
+  report,
+  onClose,
+  name,
+  path,
+  labels,
+  initial,
+  requestOf = (texts) => texts,
+  note,
+}: CorrectionProps) {
   // The form keeps the version that it was filled from, so that it cannot undo another operator's correction.
   const [version] = useState(fulfilment.version);
-  const [texts, setTexts] = useState(() => Object.fromEntries(Object.keys(labels).map((field) => [field, initial[field] ?? ''])));
-  const finish: typeof report = (...outcome) => { onClose(); report(...outcome); };
+  const [texts, setTexts] = useState(() =>
+    Object.fromEntries(Object.keys(labels).map((field) => [field, initial[field] ?? ''])),
+  );
+  const finish: typeof report = (...outcome) => {
+    onClose();
+    report(...outcome);
+  };
   const { submit, failure, busy } = useSubmission(finish);
   const save = async () => {
-    if (await submit(`/admin/v1/orders/${fulfilment.order_id}/${path}`, { version, ...requestOf(texts) })) finish('The correction is saved.');
+    if (await submit(`/admin/v1/orders/${fulfilment.order_id}/${path}`, { version, ...requestOf(texts) }))
+      finish('The correction is saved.');
   };
-  const errorOf = (field: string) => Object.entries(failure.errors).find(([pointer]) => pointer.endsWith(`/${field}`))?.[1];
+  const errorOf = (field: string) =>
+    Object.entries(failure.errors).find(([pointer]) => pointer.endsWith(`/${field}`))?.[1];
   return (
-    <SubmissionForm name={name} failure={failure} onSubmit={save} buttons={<>
-      <button className="button" aria-disabled={busy}>Save</button>
-      <button type="button" className="button second" onClick={onClose}>Cancel</button>
-    </>}>
+    <SubmissionForm
+      name={name}
+      failure={failure}
+      onSubmit={save}
+      buttons={
+        <>
+          <button className="button" aria-disabled={busy}>
+            Save
+          </button>
+          <button type="button" className="button second" onClick={onClose}>
+            Cancel
+          </button>
+        </>
+      }
+    >
       <p>{note}</p>
-      <div className="book-fields">{Object.entries(labels).map(([field, label]) => (
-        <Field key={field} label={label} wide value={texts[field]} error={errorOf(field)} onChange={(text) => setTexts({ ...texts, [field]: text })} />
-      ))}</div>
+      <div className="book-fields">
+        {Object.entries(labels).map(([field, label]) => (
+          <Field
+            key={field}
+            label={label}
+            wide
+            value={texts[field]}
+            error={errorOf(field)}
+            onChange={(text) => setTexts({ ...texts, [field]: text })}
+          />
+        ))}
+      </div>
     </SubmissionForm>
   );
 }
 
-export const TrackingForm = ({ shipment: { id, carrier, tracking_number, tracking_url }, ...props }: FormProps & { shipment: Shipment }) => (
-  <CorrectionForm {...props} name="Tracking" path={`shipments/${id}/tracking`} note="The customer gets the new details by e-mail."
-    labels={{ carrier: 'Carrier', tracking_number: 'Tracking number', tracking_url: 'Tracking link' }} initial={{ carrier, tracking_number, tracking_url }} />
+export const TrackingForm = ({
+  shipment: { id, carrier, tracking_number, tracking_url },
+  ...props
+}: FormProps & { shipment: Shipment }) => (
+  <CorrectionForm
+    {...props}
+    name="Tracking"
+    path={`shipments/${id}/tracking`}
+    note="The customer gets the new details by e-mail."
+    labels={{ carrier: 'Carrier', tracking_number: 'Tracking number', tracking_url: 'Tracking link' }}
+    initial={{ carrier, tracking_number, tracking_url }}
+  />
 );
 
 export const EmailForm = ({ order, ...props }: FormProps & { order: Order }) => (
-  <CorrectionForm {...props} name="E-mail address" path="recipient" labels={{ email: 'E-mail address' }} initial={{ email: order.operator.customer.email }}
-    note="The new address gets the confirmation and can see and cancel this order, so make sure that the request comes from the customer." />
+  <CorrectionForm
+    {...props}
+    name="E-mail address"
+    path="recipient"
+    labels={{ email: 'E-mail address' }}
+    initial={{ email: order.operator.customer.email }}
+    note="The new address gets the confirmation and can see and cancel this order, so make sure that the request comes from the customer."
+  />
 );
 
-const ADDRESS_LABELS = { name: 'Recipient', line1: 'Street', line2: 'Second line', postal_code: 'Postal code', city: 'City', region: 'State or region', country: 'Country code' };
+const ADDRESS_LABELS = {
+  name: 'Recipient',
+  line1: 'Street',
+  line2: 'Second line',
+  postal_code: 'Postal code',
+  city: 'City',
+  region: 'State or region',
+  country: 'Country code',
+};
 
 export const RecipientForm = ({ order: { operator }, ...props }: FormProps & { order: Order }) => (
-  <CorrectionForm {...props} name="Recipient" path="recipient" labels={ADDRESS_LABELS} requestOf={(shipping_address) => ({ shipping_address })}
-    initial={{ name: operator.customer.name, ...(operator.shipping_address ?? operator.billing_address) } as Partial<Texts>}
-    note="The tax and the delivery price must stay the same. Fraud detection does not check the new address." />
+  <CorrectionForm
+    {...props}
+    name="Recipient"
+    path="recipient"
+    labels={ADDRESS_LABELS}
+    requestOf={(shipping_address) => ({ shipping_address })}
+    initial={
+      { name: operator.customer.name, ...(operator.shipping_address ?? operator.billing_address) } as Partial<Texts>
+    }
+    note="The tax and the delivery price must stay the same. Fraud detection does not check the new address."
+  />
 );

@@ -15,7 +15,7 @@ import { ShipmentForm } from './shipment_form';
 type PackingList = Schema<'PackingList'>;
 type PackingOrder = Schema<'PackingOrder'>;
 
-const PRINTED_MAX = 100;  // Must match the server's limit for one document.
+const PRINTED_MAX = 100; // Must match the server's limit for one document.
 const SHIPPING_CLASSES = { express: <b className="express">Express</b>, standard: 'Standard', economy: 'Economy' };
 const BLOCKS = {
   dispute: 'the payment is disputed',
@@ -25,48 +25,119 @@ const BLOCKS = {
 };
 const countries = new Intl.DisplayNames('en', { type: 'region' });
 
-function Address({ address: { name, line1, line2, postal_code, city, region, country } }: { address: PackingOrder['shipping_address'] }) {
-  const lines = [name, line1, line2, [postal_code, city, region].filter(Boolean).join(' '), country && countries.of(country)];
-  return <p>{lines.filter(Boolean).map((line, i) => <span key={i}><bdi>{line}</bdi><br /></span>)}</p>;
+function Address({
+  address: { name, line1, line2, postal_code, city, region, country },
+}: {
+  address: PackingOrder['shipping_address'];
+}) {
+  const lines = [
+    name,
+    line1,
+    line2,
+    [postal_code, city, region].filter(Boolean).join(' '),
+    country && countries.of(country),
+  ];
+  return (
+    <p>
+      {lines.filter(Boolean).map((line, i) => (
+        <span key={i}>
+          <bdi>{line}</bdi>
+          <br />
+        </span>
+      ))}
+    </p>
+  );
 }
 
-interface ParcelProps { order: PackingOrder; selected: boolean; select: (selected: boolean) => void; report: ReportOutcome }
+interface ParcelProps {
+  order: PackingOrder;
+  selected: boolean;
+  select: (selected: boolean) => void;
+  report: ReportOutcome;
+}
 
 function Parcel({ order, selected, select, report }: ParcelProps) {
   const { id, version, created_at, shipping_class, status, blocked, shipping_address, lines } = order;
   const [open, setOpen] = useState(false);
   const button = useRef<HTMLButtonElement>(null);
-  const close = () => { setOpen(false); button.current?.focus(); };
+  const close = () => {
+    setOpen(false);
+    button.current?.focus();
+  };
   const canShip = useHasScope('orders') && !blocked;
   return (
     <li className="parcel">
       <div className="heading">
-        <input type="checkbox" aria-label={`Select order ${orderNumber(id)}`} checked={selected} disabled={Boolean(blocked)} onChange={({ target }) => select(target.checked)} />
+        <input
+          type="checkbox"
+          aria-label={`Select order ${orderNumber(id)}`}
+          checked={selected}
+          disabled={Boolean(blocked)}
+          onChange={({ target }) => select(target.checked)}
+        />
         <div>
-          <h2><Link href={`/console/orders/${id}`}>Order {orderNumber(id)}</Link></h2>
-          <p>{SHIPPING_CLASSES[shipping_class]}{status === 'partly_shipped' && ', partly shipped'}</p>
+          <h2>
+            <Link href={`/console/orders/${id}`}>Order {orderNumber(id)}</Link>
+          </h2>
+          <p>
+            {SHIPPING_CLASSES[shipping_class]}
+            {status === 'partly_shipped' && ', partly shipped'}
+          </p>
           <p className="soft">{date(created_at)}</p>
         </div>
       </div>
-      <ul className="books">{lines.filter(({ to_ship }) => to_ship > 0).map(({ book_id, isbn13, title, condition, to_ship }) => (
-        <li key={book_id}><b>{to_ship} ×</b> <span><bdi>{title}</bdi>{conditionSuffix(condition)}<br /><span className="soft">{isbn13 ? `ISBN ${isbn13}` : `No ISBN, id ${book_id}`}</span></span></li>
-      ))}</ul>
+      <ul className="books">
+        {lines
+          .filter(({ to_ship }) => to_ship > 0)
+          .map(({ book_id, isbn13, title, condition, to_ship }) => (
+            <li key={book_id}>
+              <b>{to_ship} ×</b>{' '}
+              <span>
+                <bdi>{title}</bdi>
+                {conditionSuffix(condition)}
+                <br />
+                <span className="soft">{isbn13 ? `ISBN ${isbn13}` : `No ISBN, id ${book_id}`}</span>
+              </span>
+            </li>
+          ))}
+      </ul>
       <Address address={shipping_address} />
-      {blocked && <p><StatusIcon kind="bad" />Do not ship: {BLOCKS[blocked]}.</p>}
-      {canShip && <button ref={button} className="button second" aria-expanded={open} onClick={() => setOpen(!open)}>Record shipment</button>}
+      {blocked && (
+        <p>
+          <StatusIcon kind="bad" />
+          Do not ship: {BLOCKS[blocked]}.
+        </p>
+      )}
+      {canShip && (
+        <button ref={button} className="button second" aria-expanded={open} onClick={() => setOpen(!open)}>
+          Record shipment
+        </button>
+      )}
       {canShip && open && <ShipmentForm orderId={id} version={version} lines={lines} report={report} onClose={close} />}
     </li>
   );
 }
 
 function PrintLinks({ ids, selected }: { ids: string[]; selected: boolean }) {
-  const href = (document: string) => withBase(`/admin/v1/packing/${document}?orders=${ids.slice(0, PRINTED_MAX).join()}`);
-  const scope = ids.length > PRINTED_MAX ? `The first ${PRINTED_MAX}` : selected ? `${ids.length} selected` : `All ${ids.length} shown`;
-  return <>
-    <a className="button" href={href('pick-list')} target="_blank">Print pick list</a>
-    <a className="button second" href={href('slips')} target="_blank">Print packing slips</a>
-    <span className="soft">{scope}</span>
-  </>;
+  const href = (document: string) =>
+    withBase(`/admin/v1/packing/${document}?orders=${ids.slice(0, PRINTED_MAX).join()}`);
+  const scope =
+    ids.length > PRINTED_MAX
+      ? `The first ${PRINTED_MAX}`
+      : selected
+        ? `${ids.length} selected`
+        : `All ${ids.length} shown`;
+  return (
+    <>
+      <a className="button" href={href('pick-list')} target="_blank">
+        Print pick list
+      </a>
+      <a className="button second" href={href('slips')} target="_blank">
+        Print packing slips
+      </a>
+      <span className="soft">{scope}</span>
+    </>
+  );
 }
 
 export function Packing() {
@@ -79,18 +150,39 @@ export function Packing() {
     <main id="main" className="packing" tabIndex={-1} aria-busy={!page && !error}>
       <h1>Orders to pack</h1>
       <p>Express orders come first, then the oldest.</p>
-      <NeedsScope scope="orders" task="Recording a shipment">{outcome}</NeedsScope>
-      {page?.damaged.map((id) => <p key={id} className="notice">Order <code>{id}</code> cannot be packed, because its stored data is damaged.</p>)}
+      <NeedsScope scope="orders" task="Recording a shipment">
+        {outcome}
+      </NeedsScope>
+      {page?.damaged.map((id) => (
+        <p key={id} className="notice">
+          Order <code>{id}</code> cannot be packed, because its stored data is damaged.
+        </p>
+      ))}
       {page?.items.length === 0 && page.damaged.length === 0 && <p className="notice">There is nothing to pack.</p>}
-      {shippable.length > 0 && <div className="actions">
-        <Checkbox checked={selected.length === shippable.length} onChange={(all) => setMarked(all ? shippable : [])}>Select all</Checkbox>
-        <PrintLinks ids={selected.length > 0 ? selected : shippable} selected={selected.length > 0} />
-      </div>}
-      <ul>{page?.items.map((order) => (
-        <Parcel key={order.id} order={order} report={report} selected={selected.includes(order.id)}
-          select={(on) => setMarked(on ? [...selected, order.id] : selected.filter((id) => id !== order.id))} />
-      ))}</ul>
-      {page?.next_cursor && <button className="button text" onClick={loadMore}>Show more orders</button>}
+      {shippable.length > 0 && (
+        <div className="actions">
+          <Checkbox checked={selected.length === shippable.length} onChange={(all) => setMarked(all ? shippable : [])}>
+            Select all
+          </Checkbox>
+          <PrintLinks ids={selected.length > 0 ? selected : shippable} selected={selected.length > 0} />
+        </div>
+      )}
+      <ul>
+        {page?.items.map((order) => (
+          <Parcel
+            key={order.id}
+            order={order}
+            report={report}
+            selected={selected.includes(order.id)}
+            select={(on) => setMarked(on ? [...selected, order.id] : selected.filter((id) => id !== order.id))}
+          />
+        ))}
+      </ul>
+      {page?.next_cursor && (
+        <button className="button text" onClick={loadMore}>
+          Show more orders
+        </button>
+      )}
       <LoadError error={error} retry={reload} />
     </main>
   );

@@ -10,40 +10,77 @@ import { RefundForm } from './refund_form';
 import type { Fulfilment, Refund, UnmatchedRefund } from './types';
 
 const STATUSES: Record<Refund['status'], string> = {
-  requested: 'Being sent', pending: 'Pending at the provider', succeeded: 'Refunded', paid_outside: 'Paid outside the shop', failed: 'Failed', unknown: 'Outcome unknown',
+  requested: 'Being sent',
+  pending: 'Pending at the provider',
+  succeeded: 'Refunded',
+  paid_outside: 'Paid outside the shop',
+  failed: 'Failed',
+  unknown: 'Outcome unknown',
   charged_back: 'Returned by the bank',
 };
 const ADVICE: Partial<Record<Refund['status'], string>> = {
   failed: 'You still owe this amount. Send it again, or pay it in another way, such as a bank transfer.',
-  unknown: 'The provider has not confirmed it. Check the provider’s dashboard first. You can send it again after 24 hours.',
+  unknown:
+    'The provider has not confirmed it. Check the provider’s dashboard first. You can send it again after 24 hours.',
 };
 
 const CANCELED_BY_CUSTOMER = 'canceled_by_customer';
 
-export interface ActionProps { fulfilment: Fulfilment; report: ReportOutcome }
-interface Action { name: string; path: string; fields?: object; question?: string; done: string }
+export interface ActionProps {
+  fulfilment: Fulfilment;
+  report: ReportOutcome;
+}
+interface Action {
+  name: string;
+  path: string;
+  fields?: object;
+  question?: string;
+  done: string;
+}
 
 // Buttons for changes that need no input. They are hidden if the token cannot change orders.
-export function ActionButtons({ fulfilment: { version }, report, actions, children }: ActionProps & { actions: Action[]; children?: ReactNode }) {
+export function ActionButtons({
+  fulfilment: { version },
+  report,
+  actions,
+  children,
+}: ActionProps & { actions: Action[]; children?: ReactNode }) {
   const { submit, failure, busy } = useSubmission(report);
   const run = async ({ path, fields, question, done }: Action) => {
     if (busy || (question && !confirm(question))) return;
     if (await submit(`/admin/v1/${path}`, { version, ...fields })) report(done);
   };
-  return useHasScope('orders') && <>
-    <div className="actions">{children}{actions.map((action, i) => <button key={i} className="button second" aria-disabled={busy} onClick={() => run(action)}>{action.name}</button>)}</div>
-    {failure.message && <p className="action-error" role="alert">{failure.message}</p>}
-  </>;
+  return (
+    useHasScope('orders') && (
+      <>
+        <div className="actions">
+          {children}
+          {actions.map((action, i) => (
+            <button key={i} className="button second" aria-disabled={busy} onClick={() => run(action)}>
+              {action.name}
+            </button>
+          ))}
+        </div>
+        {failure.message && (
+          <p className="action-error" role="alert">
+            {failure.message}
+          </p>
+        )}
+      </>
+    )
+  );
 }
 
-export const titleOf = ({ lines }: Fulfilment, bookId: string) => lines.find(({ book_id }) => book_id === bookId)?.title ?? bookId;
+export const titleOf = ({ lines }: Fulfilment, bookId: string) =>
+  lines.find(({ book_id }) => book_id === bookId)?.title ?? bookId;
 
 export const hasOpenDispute = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status === 'open');
 
 const owedOf = ({ amount, charged_back }: Refund) => ({ ...amount, minor: amount.minor - charged_back.minor });
 
 function adviceFor(refund: Refund, fulfilment: Fulfilment) {
-  if (hasOpenDispute(fulfilment)) return 'Pay nothing until the dispute is decided. If you lose it, the bank returns the money.';
+  if (hasOpenDispute(fulfilment))
+    return 'Pay nothing until the dispute is decided. If you lose it, the bank returns the money.';
   if (fulfilment.unmatched_refunds.length > 0) return 'Record the provider’s refund first. It may have paid this one.';
   if (refund.status === 'unknown') return ADVICE.unknown;
   if (refund.failure === 'charge_disputed' && fulfilment.charged_back.minor > 0) {
@@ -55,32 +92,86 @@ function adviceFor(refund: Refund, fulfilment: Fulfilment) {
 function RefundItem({ refund, ...props }: ActionProps & { refund: Refund }) {
   const { id, amount, tax, charged_back, status, failure, created_at, reason, book_id, lines, actions } = refund;
   const owed = money(owedOf(refund));
-  const retry = { name: 'Send the refund again', path: `refunds/${id}/retry`, done: `The refund of ${owed} is sent again.` };
+  const retry = {
+    name: 'Send the refund again',
+    path: `refunds/${id}/retry`,
+    done: `The refund of ${owed} is sent again.`,
+  };
   const paidOutside = {
-    name: 'Mark as paid outside', path: `refunds/${id}/paid-outside`, done: `The refund of ${owed} is marked as paid outside the shop.`,
+    name: 'Mark as paid outside',
+    path: `refunds/${id}/paid-outside`,
+    done: `The refund of ${owed} is marked as paid outside the shop.`,
     question: `Have you paid ${owed} to the customer in another way? This cannot be undone.`,
   };
   return (
     <li>
-      {amount.minor === 0 ? <p>No money was left to refund.</p>
-        : <p><b>{money(amount)}</b>, including {money(tax)} tax: <b>{ADVICE[status] && <StatusIcon kind="bad" />}{STATUSES[status]}</b>{failure && <> (<code>{failure}</code>)</>}</p>}
-      <p className="soft">{date(created_at)}, <bdi>{reason === CANCELED_BY_CUSTOMER ? 'Canceled by the customer' : reason}</bdi></p>
-      {book_id && <p>For <bdi>{titleOf(props.fulfilment, book_id)}</bdi></p>}
-      <ul>{lines.map(({ book_id, quantity, returned, restock }, i) => (
-        <li key={i}>{quantity} × <bdi>{titleOf(props.fulfilment, book_id)}</bdi>, {returned ? 'returned' : 'not shipped'}{restock ? ', back in stock' : ''}</li>
-      ))}</ul>
-      {ADVICE[status] && <>
-        <p>{charged_back.minor > 0 && <>The bank has returned {money(charged_back)} of it, which leaves <b>{owed}</b>. </>}{adviceFor(refund, props.fulfilment)}</p>
-        <ActionButtons {...props} actions={[...actions.includes('retry') ? [retry] : [], ...actions.includes('paid_outside') ? [paidOutside] : []]} />
-      </>}
+      {amount.minor === 0 ? (
+        <p>No money was left to refund.</p>
+      ) : (
+        <p>
+          <b>{money(amount)}</b>, including {money(tax)} tax:{' '}
+          <b>
+            {ADVICE[status] && <StatusIcon kind="bad" />}
+            {STATUSES[status]}
+          </b>
+          {failure && (
+            <>
+              {' '}
+              (<code>{failure}</code>)
+            </>
+          )}
+        </p>
+      )}
+      <p className="soft">
+        {date(created_at)}, <bdi>{reason === CANCELED_BY_CUSTOMER ? 'Canceled by the customer' : reason}</bdi>
+      </p>
+      {book_id && (
+        <p>
+          For <bdi>{titleOf(props.fulfilment, book_id)}</bdi>
+        </p>
+      )}
+      <ul>
+        {lines.map(({ book_id, quantity, returned, restock }, i) => (
+          <li key={i}>
+            {quantity} × <bdi>{titleOf(props.fulfilment, book_id)}</bdi>, {returned ? 'returned' : 'not shipped'}
+            {restock ? ', back in stock' : ''}
+          </li>
+        ))}
+      </ul>
+      {ADVICE[status] && (
+        <>
+          <p>
+            {charged_back.minor > 0 && (
+              <>
+                The bank has returned {money(charged_back)} of it, which leaves <b>{owed}</b>.{' '}
+              </>
+            )}
+            {adviceFor(refund, props.fulfilment)}
+          </p>
+          <ActionButtons
+            {...props}
+            actions={[
+              ...(actions.includes('retry') ? [retry] : []),
+              ...(actions.includes('paid_outside') ? [paidOutside] : []),
+            ]}
+          />
+        </>
+      )}
     </li>
   );
 }
 
-export const Refunds = (props: ActionProps) => props.fulfilment.refunds.length > 0 && <>
-  <h3>Refunds</h3>
-  <ul className="records" aria-label="Refunds">{props.fulfilment.refunds.map((refund) => <RefundItem key={refund.id} refund={refund} {...props} />)}</ul>
-</>;
+export const Refunds = (props: ActionProps) =>
+  props.fulfilment.refunds.length > 0 && (
+    <>
+      <h3>Refunds</h3>
+      <ul className="records" aria-label="Refunds">
+        {props.fulfilment.refunds.map((refund) => (
+          <RefundItem key={refund.id} refund={refund} {...props} />
+        ))}
+      </ul>
+    </>
+  );
 
 function UnmatchedRefundNotice({ unmatched, ...props }: ActionProps & { unmatched: UnmatchedRefund }) {
   const { id, amount } = unmatched;
@@ -88,19 +179,49 @@ function UnmatchedRefundNotice({ unmatched, ...props }: ActionProps & { unmatche
   const notice = useRef<HTMLDivElement>(null);
   const fits = (refund: Refund) => refund.actions.includes('assign') && refund.amount.minor >= amount.minor;
   const assignments = props.fulfilment.refunds.filter(fits).map((refund) => ({
-    name: `Assign to the refund of ${money(refund.amount)} (${date(refund.created_at)})`, path: `refunds/${refund.id}/assign`, fields: { provider_refund_id: id }, done: `The refund of ${money(amount)} is assigned.`,
+    name: `Assign to the refund of ${money(refund.amount)} (${date(refund.created_at)})`,
+    path: `refunds/${refund.id}/assign`,
+    fields: { provider_refund_id: id },
+    done: `The refund of ${money(amount)} is assigned.`,
   }));
-  const book = () => setBooking(assignments.length === 0 || confirm('If this has paid all or a part of an existing refund, assign it instead. Otherwise the customer may receive both. Continue?'));
-  return <>
-    <div ref={notice} className="notice wait" tabIndex={-1}>
-      <p>The provider lists a refund of {money(amount)} that was not made here.</p>
-      <p>Record it before you ship; other refunds of this order are held until then. Recording it moves no money. Its id is <code>{id}</code>.</p>
-      {!booking && <ActionButtons {...props} actions={assignments}><button className="button second" onClick={book}>Book as a new refund</button></ActionButtons>}
-    </div>
-    {booking && <RefundForm {...props} unmatched={unmatched} onClose={() => { setBooking(false); notice.current?.focus(); }} />}
-  </>;
+  const book = () =>
+    setBooking(
+      assignments.length === 0 ||
+        confirm(
+          'If this has paid all or a part of an existing refund, assign it instead. Otherwise the customer may receive both. Continue?',
+        ),
+    );
+  return (
+    <>
+      <div ref={notice} className="notice wait" tabIndex={-1}>
+        <p>The provider lists a refund of {money(amount)} that was not made here.</p>
+        <p>
+          Record it before you ship; other refunds of this order are held until then. Recording it moves no money. Its
+          id is <code>{id}</code>.
+        </p>
+        {!booking && (
+          <ActionButtons {...props} actions={assignments}>
+            <button className="button second" onClick={book}>
+              Book as a new refund
+            </button>
+          </ActionButtons>
+        )}
+      </div>
+      {booking && (
+        <RefundForm
+          {...props}
+          unmatched={unmatched}
+          onClose={() => {
+            setBooking(false);
+            notice.current?.focus();
+          }}
+        />
+      )}
+    </>
+  );
 }
 
-export const UnmatchedRefunds = (props: ActionProps) => props.fulfilment.unmatched_refunds.map((unmatched) => (
-  <UnmatchedRefundNotice key={unmatched.id} unmatched={unmatched} {...props} />
-));
+export const UnmatchedRefunds = (props: ActionProps) =>
+  props.fulfilment.unmatched_refunds.map((unmatched) => (
+    <UnmatchedRefundNotice key={unmatched.id} unmatched={unmatched} {...props} />
+  ));

@@ -13,19 +13,32 @@ import { useFilters, usePages } from '../requests';
 import { monthRange } from './form_values';
 import { STATUS_FILTERS, statusText } from '../orders/order_status';
 
-const Row = ({ order: { id, created_at, customer_name, status, fulfilment, total, damage } }: { order: Schema<'ListedOrder'> }) => (
+const Row = ({
+  order: { id, created_at, customer_name, status, fulfilment, total, damage },
+}: {
+  order: Schema<'ListedOrder'>;
+}) => (
   <tr>
-    <th scope="row"><Link href={`/console/orders/${id}`}>{orderNumber(id)}</Link></th>
+    <th scope="row">
+      <Link href={`/console/orders/${id}`}>{orderNumber(id)}</Link>
+    </th>
     <td className="nowrap">{date(created_at)}</td>
-    <td className="wrap"><bdi>{customer_name || 'Anonymised'}</bdi></td>
-    <td>{statusText(status, fulfilment)}<DamageMark damage={damage} /></td>
+    <td className="wrap">
+      <bdi>{customer_name || 'Anonymised'}</bdi>
+    </td>
+    <td>
+      {statusText(status, fulfilment)}
+      <DamageMark damage={damage} />
+    </td>
     <td className="number">{money(total)}</td>
   </tr>
 );
 
 export function AllOrders() {
   const { query, filter } = useFilters(['from', 'to', 'status']);
-  const { page, error, reload, loadMore } = usePages<Schema<'OrderList'>>(`/admin/v1/orders?limit=25${query.replace(/status=(\w+)\./, '$1=')}`);
+  const { page, error, reload, loadMore } = usePages<Schema<'OrderList'>>(
+    `/admin/v1/orders?limit=25${query.replace(/status=(\w+)\./, '$1=')}`,
+  );
   return (
     <section className="all-orders" aria-labelledby="all-title" aria-busy={!page && !error}>
       <h2 id="all-title">All orders</h2>
@@ -35,14 +48,37 @@ export function AllOrders() {
         <Field label="Status" choices={STATUS_FILTERS} {...filter('status')} />
       </div>
       <LoadError error={error} retry={reload} />
-      {!error && page?.items.length === 0 && <p className="soft">{query ? 'No order matches these filters.' : 'There are no orders yet.'}</p>}
-      {!error && page && page.items.length > 0 && <div className="scroll" tabIndex={0} role="region" aria-label="Matching orders">
-        <table>
-          <thead><tr>{['Order', 'Ordered', 'Customer', 'Status'].map((name) => <th key={name} scope="col">{name}</th>)}<th scope="col" className="number">Total</th></tr></thead>
-          <tbody>{page.items.map((order) => <Row key={order.id} order={order} />)}</tbody>
-        </table>
-      </div>}
-      {!error && page?.next_cursor && <button className="button text" onClick={loadMore}>Show more orders</button>}
+      {!error && page?.items.length === 0 && (
+        <p className="soft">{query ? 'No order matches these filters.' : 'There are no orders yet.'}</p>
+      )}
+      {!error && page && page.items.length > 0 && (
+        <div className="scroll" tabIndex={0} role="region" aria-label="Matching orders">
+          <table>
+            <thead>
+              <tr>
+                {['Order', 'Ordered', 'Customer', 'Status'].map((name) => (
+                  <th key={name} scope="col">
+                    {name}
+                  </th>
+                ))}
+                <th scope="col" className="number">
+                  Total
+                </th>
+              </tr>
+            </thead>
+            <tbody>
+              {page.items.map((order) => (
+                <Row key={order.id} order={order} />
+              ))}
+            </tbody>
+          </table>
+        </div>
+      )}
+      {!error && page?.next_cursor && (
+        <button className="button text" onClick={loadMore}>
+          Show more orders
+        </button>
+      )}
     </section>
   );
 }
@@ -53,16 +89,32 @@ export function SalesExport() {
   const [range, setRange] = useState(() => monthRange(-1));
   const { download, busy, status } = useDownload();
   const { from, to } = range;
-  const period = Object.keys(PERIODS).find((offset) => JSON.stringify(monthRange(Number(offset))) === JSON.stringify(range));
+  const period = Object.keys(PERIODS).find(
+    (offset) => JSON.stringify(monthRange(Number(offset))) === JSON.stringify(range),
+  );
   return (
     <details className="sales-export">
       <summary>Export sales, tax and refunds for the accountant</summary>
       <p className="soft">One row per sale or refund and tax rate. Days are in the shop’s time zone, {TIME_ZONE}.</p>
-      <form className="fields" onSubmit={(event) => { event.preventDefault(); download(`/admin/v1/sales/export?from=${from}&to=${to}`, `sales-${from}-to-${to}.csv`); }}>
-        <RadioGroup name="Period" showLegend options={PERIODS} selected={period ?? ''} select={(offset) => setRange(monthRange(Number(offset)))} />
+      <form
+        className="fields"
+        onSubmit={(event) => {
+          event.preventDefault();
+          download(`/admin/v1/sales/export?from=${from}&to=${to}`, `sales-${from}-to-${to}.csv`);
+        }}
+      >
+        <RadioGroup
+          name="Period"
+          showLegend
+          options={PERIODS}
+          selected={period ?? ''}
+          select={(offset) => setRange(monthRange(Number(offset)))}
+        />
         <Field label="First day" type="date" value={from} onChange={(day) => setRange({ from: day, to })} />
         <Field label="Last day" type="date" value={to} onChange={(day) => setRange({ from, to: day })} />
-        <button className="button" aria-disabled={busy}>Export as CSV</button>
+        <button className="button" aria-disabled={busy}>
+          Export as CSV
+        </button>
       </form>
       <p role="status">{status}</p>
     </details>

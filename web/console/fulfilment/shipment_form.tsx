@@ -27,16 +27,24 @@ function rememberTracking(tracking: Tracking) {
   if (tracking.carrier === previous.carrier && !tracking.url) return;
   try {
     localStorage.setItem(STORAGE_KEY, JSON.stringify(tracking));
-  } catch { /* See previousTracking(). */ }
+  } catch {
+    /* See previousTracking(). */
+  }
 }
 
 interface ShipmentFormProps {
-  orderId: string; version: number; lines: Pick<Line, 'book_id' | 'title' | 'to_ship'>[]; report: ReportOutcome; onClose: () => void;
+  orderId: string;
+  version: number;
+  lines: Pick<Line, 'book_id' | 'title' | 'to_ship'>[];
+  report: ReportOutcome;
+  onClose: () => void;
 }
 
 export function ShipmentForm({ orderId, version, lines, report, onClose }: ShipmentFormProps) {
-  const { submit, reject, failure, busy } = useSubmission(report,
-    `Do not send the parcel of order ${orderNumber(orderId)} yet: the order has changed, and the shipment was not saved. If the order has left the packing list, it was canceled, refunded or shipped in the meantime.`);
+  const { submit, reject, failure, busy } = useSubmission(
+    report,
+    `Do not send the parcel of order ${orderNumber(orderId)} yet: the order has changed, and the shipment was not saved. If the order has left the packing list, it was canceled, refunded or shipped in the meantime.`,
+  );
   const [previous] = useState(previousTracking);
   const [carrier, setCarrier] = useState(previous.carrier);
   const [number, setNumber] = useState('');
@@ -44,8 +52,11 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
   const [partial, setPartial] = useState(false);
   const [quantities, setQuantities] = useState<Texts>({});
   const url = typedUrl ?? trackingUrlFor(previous, carrier, number);
-  const rows = lines.filter(({ to_ship }) => to_ship > 0).map(({ book_id, title, to_ship }) => ({ name: book_id, book_id, title, available: to_ship }));
-  const textOf = ({ name, available }: typeof rows[number]) => (partial ? quantities[name] : undefined) ?? `${available}`;
+  const rows = lines
+    .filter(({ to_ship }) => to_ship > 0)
+    .map(({ book_id, title, to_ship }) => ({ name: book_id, book_id, title, available: to_ship }));
+  const textOf = ({ name, available }: (typeof rows)[number]) =>
+    (partial ? quantities[name] : undefined) ?? `${available}`;
   const { chosen, errors } = readQuantities(rows, textOf);
   const copies = chosen.reduce((sum, { quantity }) => sum + quantity, 0);
 
@@ -54,7 +65,11 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
     if (copies === 0) return reject({}, 'Enter the number of copies in this parcel.');
     const tracking = { carrier: carrier.trim(), number: number.trim(), url: url.trim() };
     const saved = await submit(`/admin/v1/orders/${orderId}/shipments`, {
-      version, lines: chosen.map(({ book_id, quantity }) => ({ book_id, quantity })), carrier: tracking.carrier, tracking_number: tracking.number, tracking_url: tracking.url,
+      version,
+      lines: chosen.map(({ book_id, quantity }) => ({ book_id, quantity })),
+      carrier: tracking.carrier,
+      tracking_number: tracking.number,
+      tracking_url: tracking.url,
     });
     if (!saved) return;
     rememberTracking(tracking);
@@ -62,21 +77,66 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
     report(`Order ${orderNumber(orderId)}: ${plural(copies, 'copy', 'copies')} shipped with ${tracking.carrier}.`);
   };
   return (
-    <SubmissionForm name="Shipment" failure={failure} onSubmit={save} buttons={<>
-      <button className="button" aria-disabled={busy}>Mark as shipped</button>
-      <button type="button" className="button second" onClick={onClose}>Cancel</button>
-    </>}>
+    <SubmissionForm
+      name="Shipment"
+      failure={failure}
+      onSubmit={save}
+      buttons={
+        <>
+          <button className="button" aria-disabled={busy}>
+            Mark as shipped
+          </button>
+          <button type="button" className="button second" onClick={onClose}>
+            Cancel
+          </button>
+        </>
+      }
+    >
       <div className="book-fields">
-        <Field label="Carrier" value={carrier} error={failure.errors['/carrier']} hint="Such as DHL." onChange={setCarrier} />
-        <Field label="Tracking number" value={number} error={failure.errors['/tracking_number']} hint="Optional." onChange={setNumber} />
-        <Field label="Tracking link" value={url} error={failure.errors['/tracking_url']} wide inputMode="url" onChange={setTypedUrl}
-          hint="Optional. If it contains the number, it is filled in for the next parcel." />
+        <Field
+          label="Carrier"
+          value={carrier}
+          error={failure.errors['/carrier']}
+          hint="Such as DHL."
+          onChange={setCarrier}
+        />
+        <Field
+          label="Tracking number"
+          value={number}
+          error={failure.errors['/tracking_number']}
+          hint="Optional."
+          onChange={setNumber}
+        />
+        <Field
+          label="Tracking link"
+          value={url}
+          error={failure.errors['/tracking_url']}
+          wide
+          inputMode="url"
+          onChange={setTypedUrl}
+          hint="Optional. If it contains the number, it is filled in for the next parcel."
+        />
       </div>
-      {(partial || copies > 1) && <Checkbox checked={partial} onChange={setPartial}>Ship only some of the books</Checkbox>}
-      {partial && <div className="quantities">{rows.map((row) => (
-        <Field key={row.name} label={row.title} value={textOf(row)} error={quantityError(failure.errors, row, chosen)} inputMode="numeric"
-          hint={`of ${row.available} to ship`} onChange={(text) => setQuantities({ ...quantities, [row.name]: text })} />
-      ))}</div>}
+      {(partial || copies > 1) && (
+        <Checkbox checked={partial} onChange={setPartial}>
+          Ship only some of the books
+        </Checkbox>
+      )}
+      {partial && (
+        <div className="quantities">
+          {rows.map((row) => (
+            <Field
+              key={row.name}
+              label={row.title}
+              value={textOf(row)}
+              error={quantityError(failure.errors, row, chosen)}
+              inputMode="numeric"
+              hint={`of ${row.available} to ship`}
+              onChange={(text) => setQuantities({ ...quantities, [row.name]: text })}
+            />
+          ))}
+        </div>
+      )}
     </SubmissionForm>
   );
 }

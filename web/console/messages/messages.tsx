@@ -13,20 +13,36 @@ function Deliveries() {
   const list = usePages<MessageList>(`${MESSAGES}?limit=25${query}`);
   const { run, status } = useChange(list.reload);
   const canRetry = useHasScope('orders') && list.page?.items.some((message) => message.status === 'failed');
-  const retryAll = () => run(() => fetchJson<Schema<'RetriedMessages'>>(`${MESSAGES}/retry`, { method: 'POST' }).then(
-    ({ retried, has_more }) => `${plural(retried, 'message')} queued again.${has_more ? ' Repeat this for the rest.' : ''}`));
+  const retryAll = () =>
+    run(() =>
+      fetchJson<Schema<'RetriedMessages'>>(`${MESSAGES}/retry`, { method: 'POST' }).then(
+        ({ retried, has_more }) =>
+          `${plural(retried, 'message')} queued again.${has_more ? ' Repeat this for the rest.' : ''}`,
+      ),
+    );
   return (
     <section aria-labelledby="deliveries-title">
       <h2 id="deliveries-title">E-mails and webhook deliveries</h2>
-      {list.page?.smtp_configured === false && <div className="notice wait">
-        <p>Customers receive no e-mail.</p>
-        <p>The messages are only kept here. To send them, start the shop with <code className="nowrap">--smtp-url</code>.</p>
-      </div>}
+      {list.page?.smtp_configured === false && (
+        <div className="notice wait">
+          <p>Customers receive no e-mail.</p>
+          <p>
+            The messages are only kept here. To send them, start the shop with{' '}
+            <code className="nowrap">--smtp-url</code>.
+          </p>
+        </div>
+      )}
       <div className="fields">
         <Field label="Channel" choices={{ '': 'Any', email: 'E-mail', webhook: 'Webhook' }} {...filter('channel')} />
         <Field label="Status" choices={{ '': 'Any', ...STATUSES }} {...filter('status')} />
-        <button className="button second" onClick={list.reload}>Refresh</button>
-        {canRetry && <button className="button" onClick={retryAll}>Send all failed messages again</button>}
+        <button className="button second" onClick={list.reload}>
+          Refresh
+        </button>
+        {canRetry && (
+          <button className="button" onClick={retryAll}>
+            Send all failed messages again
+          </button>
+        )}
       </div>
       {status}
       <MessageItems list={list} empty={query ? 'No message matches these filters.' : 'There are no messages yet.'} />
@@ -37,6 +53,9 @@ function Deliveries() {
 export const Messages = () => (
   <main id="main" className="messages" tabIndex={-1}>
     <h1>Messages</h1>
-    <div className="columns"><Deliveries /><Webhooks /></div>
+    <div className="columns">
+      <Deliveries />
+      <Webhooks />
+    </div>
   </main>
 );

@@ -10,12 +10,20 @@ export type Event = Schema<'TimelineEvent'>;
 export type Relation = 'same' | 'before' | 'after' | 'concurrent';
 
 export interface PlacedEvent extends Event {
-  column: number; row: number;
-  number: number;  // Sequence number on its host.
-  previous: PlacedEvent | null; next: PlacedEvent | null;  // Neighbours on the same host.
-  from: PlacedEvent[]; to: PlacedEvent[];  // Sources of incoming and targets of outgoing messages.
+  column: number;
+  row: number;
+  number: number; // Sequence number on its host.
+  previous: PlacedEvent | null;
+  next: PlacedEvent | null; // Neighbours on the same host.
+  from: PlacedEvent[];
+  to: PlacedEvent[]; // Sources of incoming and targets of outgoing messages.
 }
-export interface Layout { hosts: string[]; rows: number; events: PlacedEvent[]; messages: { from: PlacedEvent; to: PlacedEvent }[] }
+export interface Layout {
+  hosts: string[];
+  rows: number;
+  events: PlacedEvent[];
+  messages: { from: PlacedEvent; to: PlacedEvent }[];
+}
 
 // Compares two events: 'before' means that `a` happened before `b`.
 export function relation(a: Event, b: Event): Relation {
@@ -30,8 +38,17 @@ export function relation(a: Event, b: Event): Relation {
 // points downwards.
 export function layout(events: Event[]): Layout {
   const placed = events
-    .map((event): PlacedEvent => ({ ...event, number: ownCount(event), column: 0, row: 0, previous: null, next: null, from: [], to: [] }))
-    .sort((a, b) => clockSum(a) - clockSum(b));  // The clock sum grows along every causal chain.
+    .map((event): PlacedEvent => ({
+      ...event,
+      number: ownCount(event),
+      column: 0,
+      row: 0,
+      previous: null,
+      next: null,
+      from: [],
+      to: [],
+    }))
+    .sort((a, b) => clockSum(a) - clockSum(b)); // The clock sum grows along every causal chain.
 
   const byName = new Map(placed.map((event) => [name(event.host, event.number), event]));
   for (const event of placed) {
@@ -70,14 +87,16 @@ function sendersOf(event: PlacedEvent, byName: Map<string, PlacedEvent>): Placed
 
 // Orders the columns by local search to minimise the total arrow length.
 function orderHosts(hosts: string[], messages: Layout['messages']): string[] {
-  const length = (order: string[]) => messages.reduce(
-    (sum, { from, to }) => sum + Math.abs(order.indexOf(from.host) - order.indexOf(to.host)), 0);
-  let best = hosts;  // Starts in order of first appearance. The first host stays first.
+  const length = (order: string[]) =>
+    messages.reduce((sum, { from, to }) => sum + Math.abs(order.indexOf(from.host) - order.indexOf(to.host)), 0);
+  let best = hosts; // Starts in order of first appearance. The first host stays first.
   for (let shorter = true; shorter;) {
-    const moved = best.slice(1).flatMap((host) => best.slice(1).map((_, i) => {
-      const others = best.filter((other) => other !== host);
-      return [...others.slice(0, i + 1), host, ...others.slice(i + 1)];
-    }));
+    const moved = best.slice(1).flatMap((host) =>
+      best.slice(1).map((_, i) => {
+        const others = best.filter((other) => other !== host);
+        return [...others.slice(0, i + 1), host, ...others.slice(i + 1)];
+      }),
+    );
     const next = moved.reduce((least, order) => (length(order) < length(least) ? order : least), best);
     shorter = next !== best;
     best = next;

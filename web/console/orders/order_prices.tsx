@@ -6,12 +6,24 @@ import { percent } from '../vouchers/voucher_fields';
 
 const PROVIDERS: Record<string, string> = { sandbox: 'Sandbox (no real money)', stripe: 'Stripe' };
 
-const Part = ({ name, amount, sign = '' }: { name: string; amount: Money; sign?: string }) => <tr><th scope="row">{name}</th><td className="number">{sign}{money(amount)}</td></tr>;
+const Part = ({ name, amount, sign = '' }: { name: string; amount: Money; sign?: string }) => (
+  <tr>
+    <th scope="row">{name}</th>
+    <td className="number">
+      {sign}
+      {money(amount)}
+    </td>
+  </tr>
+);
 
 export function OrderPrices({ order: { totals, voucher, shipping_class } }: { order: Order }) {
   const { items, discount, delivery, grand, taxes, tax_included, tax_country } = totals;
   const taxRows = taxes.map(({ rate_basis_points: rate, net, tax }) => (
-    <Part key={rate} name={`${tax_included ? 'Included tax' : 'Tax'}, ${[tax_country, percent(rate)].filter(Boolean).join(' ')} of ${money(net)}`} amount={tax} />
+    <Part
+      key={rate}
+      name={`${tax_included ? 'Included tax' : 'Tax'}, ${[tax_country, percent(rate)].filter(Boolean).join(' ')} of ${money(net)}`}
+      amount={tax}
+    />
   ));
   return (
     <table className="price-parts" aria-label="Price">
@@ -20,21 +32,60 @@ export function OrderPrices({ order: { totals, voucher, shipping_class } }: { or
         {voucher && <Part name={`Voucher ${voucher}`} amount={discount} sign="−" />}
         <Part name={`Delivery, ${shipping_class}`} amount={delivery} />
         {!tax_included && taxRows}
-        <tr className="total"><th scope="row">Total</th><td className="number">{money(grand)}</td></tr>
+        <tr className="total">
+          <th scope="row">Total</th>
+          <td className="number">{money(grand)}</td>
+        </tr>
         {tax_included && taxRows}
       </tbody>
     </table>
   );
 }
 
-export const PayUntil = ({ order: { status, operator: { pay_until } } }: { order: Order }) => status === 'awaiting_payment' && pay_until && (
-  <p>The card is not authorised yet. The order is rejected on {date(pay_until)} unless the shopper completes the payment.</p>
-);
+export const PayUntil = ({
+  order: {
+    status,
+    operator: { pay_until },
+  },
+}: {
+  order: Order;
+}) =>
+  status === 'awaiting_payment' &&
+  pay_until && (
+    <p>
+      The card is not authorised yet. The order is rejected on {date(pay_until)} unless the shopper completes the
+      payment.
+    </p>
+  );
 
-export const PaymentResolution = ({ order: { operator: { payment_resolution: resolution } } }: { order: Order }) => resolution && (
-  <p>The payment was resolved on {date(resolution.resolved_at)}: {money(resolution.captured)} captured, {money(resolution.refunded)} refunded, {money(resolution.written_off)} written off.</p>
-);
+export const PaymentResolution = ({
+  order: {
+    operator: { payment_resolution: resolution },
+  },
+}: {
+  order: Order;
+}) =>
+  resolution && (
+    <p>
+      The payment was resolved on {date(resolution.resolved_at)}: {money(resolution.captured)} captured,{' '}
+      {money(resolution.refunded)} refunded, {money(resolution.written_off)} written off.
+    </p>
+  );
 
-export const PaymentProvider = ({ order: { operator: { payment_provider: name, payment_intent } } }: { order: Order }) => name && (
-  <p className="wrap">Payment provider: {PROVIDERS[name] ?? name}{payment_intent && <>, <code>{payment_intent}</code></>}</p>
-);
+export const PaymentProvider = ({
+  order: {
+    operator: { payment_provider: name, payment_intent },
+  },
+}: {
+  order: Order;
+}) =>
+  name && (
+    <p className="wrap">
+      Payment provider: {PROVIDERS[name] ?? name}
+      {payment_intent && (
+        <>
+          , <code>{payment_intent}</code>
+        </>
+      )}
+    </p>
+  );

@@ -18,9 +18,11 @@ export function OrderSearch() {
   const search = async (text: string, earlier?: Found) => {
     setError('');
     try {
-      const { items, next_cursor } = await fetchJson<Schema<'OrderList'>>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}${earlier ? `&cursor=${earlier.next_cursor}` : ''}`);
+      const { items, next_cursor } = await fetchJson<Schema<'OrderList'>>(
+        `/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}${earlier ? `&cursor=${earlier.next_cursor}` : ''}`,
+      );
       if (!earlier && items.length === 1 && !next_cursor) return navigate(`/console/orders/${items[0].id}`);
-      setFound({ text, items: [...earlier?.items ?? [], ...items], next_cursor });
+      setFound({ text, items: [...(earlier?.items ?? []), ...items], next_cursor });
       if (earlier && !next_cursor) results.current?.focus(); // The focused button is removed.
     } catch (failure) {
       setError(errorMessage(failure));
@@ -33,17 +35,49 @@ export function OrderSearch() {
   return (
     <search>
       <form onSubmit={find}>
-        <div className="field"><label htmlFor="about">Find an order</label>
-          <input id="about" name="about" placeholder="name, e-mail or number" required minLength={2} maxLength={200} autoComplete="off" spellCheck={false} /></div>
+        <div className="field">
+          <label htmlFor="about">Find an order</label>
+          <input
+            id="about"
+            name="about"
+            placeholder="name, e-mail or number"
+            required
+            minLength={2}
+            maxLength={200}
+            autoComplete="off"
+            spellCheck={false}
+          />
+        </div>
         <button className="button second">Find</button>
       </form>
       <div role="status" ref={results} tabIndex={-1}>
         {error && <p>{error}</p>}
-        {found?.items.length === 0 && <p>No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, the order number, or a full e-mail address.</p>}
-        {found && found.items.length > 0 && <ul className="found">{found.items.map(({ id, status, fulfilment, total, customer_name, created_at }) => (
-          <li key={id}><Link href={`/console/orders/${id}`}><bdi>{customer_name || 'Anonymised'}</bdi>, {date(created_at)}, {money(total)}</Link> {statusText(status, fulfilment)} <code>{orderNumber(id)}</code></li>
-        ))}</ul>}
-        {found?.next_cursor && <p>Showing the newest matches. An e-mail address finds orders of any age. <button className="button text" onClick={() => search(found.text, found)}>Search older orders</button></p>}
+        {found?.items.length === 0 && (
+          <p>
+            No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, the order number, or
+            a full e-mail address.
+          </p>
+        )}
+        {found && found.items.length > 0 && (
+          <ul className="found">
+            {found.items.map(({ id, status, fulfilment, total, customer_name, created_at }) => (
+              <li key={id}>
+                <Link href={`/console/orders/${id}`}>
+                  <bdi>{customer_name || 'Anonymised'}</bdi>, {date(created_at)}, {money(total)}
+                </Link>{' '}
+                {statusText(status, fulfilment)} <code>{orderNumber(id)}</code>
+              </li>
+            ))}
+          </ul>
+        )}
+        {found?.next_cursor && (
+          <p>
+            Showing the newest matches. An e-mail address finds orders of any age.{' '}
+            <button className="button text" onClick={() => search(found.text, found)}>
+              Search older orders
+            </button>
+          </p>
+        )}
       </div>
     </search>
   );

@@ -1,9 +1,19 @@
 // The one status that the owner sees: an order's state or, once it is paid, how much has been shipped.
 import type { Schema } from '../../shared/schema';
 
-const PAID = { unshipped: 'To pack', partly_shipped: 'Partly shipped', shipped: 'Shipped', canceled: 'Canceled after payment' };
+const PAID = {
+  unshipped: 'To pack',
+  partly_shipped: 'Partly shipped',
+  shipped: 'Shipped',
+  canceled: 'Canceled after payment',
+};
 const UNPAID = {
-  needs_attention: 'Needs attention', in_review: 'To review', awaiting_payment: 'Awaiting payment', rejected: 'Declined', failed: 'Failed', canceled: 'Canceled',
+  needs_attention: 'Needs attention',
+  in_review: 'To review',
+  awaiting_payment: 'Awaiting payment',
+  rejected: 'Declined',
+  failed: 'Failed',
+  canceled: 'Canceled',
 };
 
 export function statusText(state: Schema<'OrderStatus'>, fulfilment?: Schema<'OrderFulfilment'>): string {

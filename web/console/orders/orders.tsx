@@ -21,9 +21,20 @@ function OrderDetails({ order }: { order: Order }) {
     <div>
       {order.status === 'needs_attention' && <p>{attentionDetails(order)}</p>}
       {order.status === 'in_review' && <ReviewReasons order={order} />}
-      <ul>{order.lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
-      <p><bdi>{customer.name}</bdi>, <bdi>{billing_address.city}</bdi>, {billing_address.country}</p>
-      {order.status === 'in_review' && review?.decide_until && <p>Declined automatically on {date(review.decide_until)} unless reviewed.</p>}
+      <ul>
+        {order.lines.map(({ quantity, title, condition, book_id }, i) => (
+          <li key={i}>
+            {quantity} × <bdi>{title}</bdi>
+            {condition && `${conditionSuffix(condition)}, ${book_id}`}
+          </li>
+        ))}
+      </ul>
+      <p>
+        <bdi>{customer.name}</bdi>, <bdi>{billing_address.city}</bdi>, {billing_address.country}
+      </p>
+      {order.status === 'in_review' && review?.decide_until && (
+        <p>Declined automatically on {date(review.decide_until)} unless reviewed.</p>
+      )}
       <PayUntil order={order} />
       <Link href={`/console/orders/${order.id}`}>View timeline</Link>
     </div>
@@ -38,7 +49,11 @@ function titleOf({ status, fraud_score, reason }: ListedOrder) {
 // One expandable order. Its details are fetched when it is opened.
 function OrderItem({ listed, open: first }: { listed: ListedOrder; open: boolean }) {
   const [open, setOpen] = useState(first);
-  const { data: order, error, setData: setOrder } = useResource<Order>(`/admin/v1/orders/${listed.id}`, { enabled: open });
+  const {
+    data: order,
+    error,
+    setData: setOrder,
+  } = useResource<Order>(`/admin/v1/orders/${listed.id}`, { enabled: open });
   return (
     <details className="case" open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
@@ -49,13 +64,21 @@ function OrderItem({ listed, open: first }: { listed: ListedOrder; open: boolean
       </summary>
       <div className="body">
         {order && <OrderDetails order={order} />}
-        <div>{order && <OrderActions order={order} setOrder={setOrder} />}<p role="status">{error}</p></div>
+        <div>
+          {order && <OrderActions order={order} setOrder={setOrder} />}
+          <p role="status">{error}</p>
+        </div>
       </div>
     </details>
   );
 }
 
-interface OrderListProps { state: string; title: string; openFirst?: boolean; children: string }
+interface OrderListProps {
+  state: string;
+  title: string;
+  openFirst?: boolean;
+  children: string;
+}
 
 // Renders nothing if no order is in `state`. The list is not refreshed, so that rows do not move
 // while the operator acts on one.
@@ -67,8 +90,14 @@ function OrderList({ state, title, openFirst = false, children }: OrderListProps
       <h2 id={state}>{title}</h2>
       <p>{children}</p>
       <div className="cases">
-        {page?.items.map((listed, i) => <OrderItem key={listed.id} listed={listed} open={openFirst && i === 0} />)}
-        {page?.next_cursor && <button className="button text" onClick={loadMore}>Show more</button>}
+        {page?.items.map((listed, i) => (
+          <OrderItem key={listed.id} listed={listed} open={openFirst && i === 0} />
+        ))}
+        {page?.next_cursor && (
+          <button className="button text" onClick={loadMore}>
+            Show more
+          </button>
+        )}
         <LoadError error={error} retry={loadMore} />
       </div>
     </section>
@@ -86,7 +115,9 @@ export function Orders() {
       <OrderList state="needs_attention" title="Needs attention" openFirst>
         Payment and stock are inconsistent for these orders. They stay blocked until an operator resolves them.
       </OrderList>
-      <OrderList state="in_review" title="To review">Not charged yet. Orders that are not reviewed within four days are declined.</OrderList>
+      <OrderList state="in_review" title="To review">
+        Not charged yet. Orders that are not reviewed within four days are declined.
+      </OrderList>
       <OrderList state="awaiting_payment" title="Awaiting payment">
         No action is needed. These orders continue when the card is authorised, and are otherwise rejected.
       </OrderList>

@@ -49,11 +49,21 @@ const TRAFFIC_CLASSES: Record<string, { name: string; impact: string }> = {
 const describeFailures = ({ calls, failures, slow }: Pick<Change, 'calls' | 'failures' | 'slow'>) =>
   `${count(failures)} of ${plural(calls, 'call')} failed${slow > 0 ? `, ${count(slow)} took over a second` : ''}`;
 
-function describeState({ state, override, since, rejected, probe_in_ms, changes, ...now }: Breaker, at: number): string {
-  if (state === 'closed' || state === 'observing') return now.calls > 0 ? `${describeFailures(now)} in the last 10 s` : 'no calls in the last 10 s';
+function describeState(
+  { state, override, since, rejected, probe_in_ms, changes, ...now }: Breaker,
+  at: number,
+): string {
+  if (state === 'closed' || state === 'observing')
+    return now.calls > 0 ? `${describeFailures(now)} in the last 10 s` : 'no calls in the last 10 s';
   const trip = changes.findLast((change) => change.state === 'open');
-  if (state === 'forced_open') return `${since ? `for ${duration(Math.max(0, at - Date.parse(since)))}` : 'since before this process started'}. ${plural(rejected, 'call')} rejected.${override ? ` ${override.by}: “${override.reason}”` : ''}`;
-  const next = state === 'half_open' ? 'Probes are in flight.' : probe_in_ms ? `Next probe in ${duration(probe_in_ms)}.` : 'The next call is a probe.';
+  if (state === 'forced_open')
+    return `${since ? `for ${duration(Math.max(0, at - Date.parse(since)))}` : 'since before this process started'}. ${plural(rejected, 'call')} rejected.${override ? ` ${override.by}: “${override.reason}”` : ''}`;
+  const next =
+    state === 'half_open'
+      ? 'Probes are in flight.'
+      : probe_in_ms
+        ? `Next probe in ${duration(probe_in_ms)}.`
+        : 'The next call is a probe.';
   return `for ${duration(Math.max(0, at - Date.parse(since!)))}${trip ? `: ${describeFailures(trip)}` : ''}. ${plural(rejected, 'call')} rejected. ${next}`;
 }
 
@@ -61,8 +71,17 @@ function describeState({ state, override, since, rejected, probe_in_ms, changes,
 function intervalsOf({ state, changes }: Breaker, { from, to }: TimeRange): Interval[] {
   const kindOf = (open: boolean) => (open ? 'down' : 'up');
   const before = changes.length > 0 ? changes[0].state === 'closed' : STATES[state].kind === 'down';
-  const starts = [{ at: from, kind: kindOf(before), startUnknown: true }, ...changes.map((change) => ({ at: Date.parse(change.at), kind: kindOf(change.state === 'open'), startUnknown: false }))];
-  return starts.map(({ at, kind, startUnknown }, i) => ({ kind, from: at, to: starts[i + 1]?.at ?? to, startUnknown } as Interval));
+  const starts = [
+    { at: from, kind: kindOf(before), startUnknown: true },
+    ...changes.map((change) => ({
+      at: Date.parse(change.at),
+      kind: kindOf(change.state === 'open'),
+      startUnknown: false,
+    })),
+  ];
+  return starts.map(
+    ({ at, kind, startUnknown }, i) => ({ kind, from: at, to: starts[i + 1]?.at ?? to, startUnknown }) as Interval,
+  );
 }
 
 function nameFor({ target, traffic_class, name, address }: Breaker, cluster: Cluster | null): string {
@@ -73,10 +92,18 @@ function nameFor({ target, traffic_class, name, address }: Breaker, cluster: Clu
 // Describes the effect on orders while this breaker is open. There is none as long as another
 // instance serves the same traffic class.
 function impactOf({ target, traffic_class, name, state }: Breaker, all: Breaker[], policy?: Policy): string {
-  if (target === 'executor' && state === 'forced_open') return 'no orders are accepted: all executor calls are blocked.';
-  const hasHealthyPeer = all.some((one) => one.target === target && one.traffic_class === traffic_class && one.name !== name && STATES[one.state].kind === 'up');
+  if (target === 'executor' && state === 'forced_open')
+    return 'no orders are accepted: all executor calls are blocked.';
+  const hasHealthyPeer = all.some(
+    (one) =>
+      one.target === target &&
+      one.traffic_class === traffic_class &&
+      one.name !== name &&
+      STATES[one.state].kind === 'up',
+  );
   if (hasHealthyPeer) return 'calls go to another instance.';
-  if (policy && target === 'fraud' && traffic_class === 'checkout') return FRAUD_IMPACT[policy.calls.fraud.checkout.fallback!];
+  if (policy && target === 'fraud' && traffic_class === 'checkout')
+    return FRAUD_IMPACT[policy.calls.fraud.checkout.fallback!];
   // Also true of background calls, which discover the leader.
   if (target === 'executor') return IMPACT.executor;
   return TRAFFIC_CLASSES[traffic_class]?.impact ?? IMPACT[target];
@@ -87,7 +114,13 @@ function impactOf({ target, traffic_class, name, state }: Breaker, all: Breaker[
 const MODES = { automatic: 'Clear override', forced_open: 'Force open', observing: 'Observe only' };
 const NOT_ACTIVE = 'not yet active: the executor leader had not confirmed it, or earlier calls were still in flight.';
 
-function OverrideForm({ breaker: { target, traffic_class, name, address, state, by_operator }, refresh }: { breaker: Breaker; refresh: () => void }) {
+function OverrideForm({
+  breaker: { target, traffic_class, name, address, state, by_operator },
+  refresh,
+}: {
+  breaker: Breaker;
+  refresh: () => void;
+}) {
   const [status, setStatus] = useState('');
   const forced = state === 'forced_open' || state === 'observing';
   const choices = Object.entries(MODES).filter(([mode]) => mode !== state && (forced || mode !== 'automatic'));
@@ -98,7 +131,9 @@ function OverrideForm({ breaker: { target, traffic_class, name, address, state, 
     const reason = new FormData(event.currentTarget).get('reason')?.toString().trim();
     try {
       const response = await fetchWithStatus(`/admin/v1/breakers/${target}/${traffic_class}/${mode}`, {
-        method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ reason }),
+        method: 'POST',
+        headers: { 'Content-Type': 'application/json' },
+        body: JSON.stringify({ reason }),
       });
       setStatus(response.status === 202 ? `Saved. At ${time(new Date().toISOString())} it was ${NOT_ACTIVE}` : 'Done.');
     } catch (error) {
@@ -106,52 +141,126 @@ function OverrideForm({ breaker: { target, traffic_class, name, address, state, 
     }
     refresh();
   };
-  if (forced && by_operator === false) return <p className="impact">Set by <code>mode</code> in the failure policy file. Change it there.</p>;
+  if (forced && by_operator === false)
+    return (
+      <p className="impact">
+        Set by <code>mode</code> in the failure policy file. Change it there.
+      </p>
+    );
   return (
     <details open={forced}>
-      <summary>Override{target === 'executor' ? ' for all executors (forcing it open stops all sales)' : name !== target && ` for all instances of ${target}`}</summary>
-      <NeedsScope scope="cluster" task="An override"><form onSubmit={submit}>
-        <div className="field"><label htmlFor={id}>Reason (logged)</label><input id={id} name="reason" required maxLength={500} /></div>
-        {choices.map(([mode, name]) => <button key={mode} className="button second" value={mode}>{name}</button>)}
-        <span role="status">{status}</span>
-      </form></NeedsScope>
+      <summary>
+        Override
+        {target === 'executor'
+          ? ' for all executors (forcing it open stops all sales)'
+          : name !== target && ` for all instances of ${target}`}
+      </summary>
+      <NeedsScope scope="cluster" task="An override">
+        <form onSubmit={submit}>
+          <div className="field">
+            <label htmlFor={id}>Reason (logged)</label>
+            <input id={id} name="reason" required maxLength={500} />
+          </div>
+          {choices.map(([mode, name]) => (
+            <button key={mode} className="button second" value={mode}>
+              {name}
+            </button>
+          ))}
+          <span role="status">{status}</span>
+        </form>
+      </NeedsScope>
     </details>
   );
 }
 
-function Row({ breaker, impact, name, range, refresh }: { breaker: Breaker; impact: string; name: string; range: TimeRange; refresh: () => void }) {
+function Row({
+  breaker,
+  impact,
+  name,
+  range,
+  refresh,
+}: {
+  breaker: Breaker;
+  impact: string;
+  name: string;
+  range: TimeRange;
+  refresh: () => void;
+}) {
   const { kind, icon, label } = STATES[breaker.state];
   const trips = breaker.changes.filter(({ state }) => state === 'open').reverse();
   return (
     <li className={`row breaker ${kind}`}>
-      <div className="row-label"><StatusIcon kind={icon} /><b>{name}</b> <span className="row-status">{label}</span></div>
-      <div className="strip"><Lane range={range} intervals={intervalsOf(breaker, range)} /></div>
+      <div className="row-label">
+        <StatusIcon kind={icon} />
+        <b>{name}</b> <span className="row-status">{label}</span>
+      </div>
+      <div className="strip">
+        <Lane range={range} intervals={intervalsOf(breaker, range)} />
+      </div>
       <div className="facts">{describeState(breaker, range.to)}</div>
-      <div className="impact">{kind === 'down' ? 'Impact: ' : 'If open: '}{impact}</div>
-      {trips.length > 0 && <details>
-        <summary>{plural(trips.length, 'outage')} in the last hour</summary>
-        <ul>{trips.map((trip) => <li key={trip.at}><time>{time(trip.at)}</time> {describeFailures(trip)}. Last error: <code>{trip.last_error || 'none, only slow calls'}</code></li>)}</ul>
-      </details>}
+      <div className="impact">
+        {kind === 'down' ? 'Impact: ' : 'If open: '}
+        {impact}
+      </div>
+      {trips.length > 0 && (
+        <details>
+          <summary>{plural(trips.length, 'outage')} in the last hour</summary>
+          <ul>
+            {trips.map((trip) => (
+              <li key={trip.at}>
+                <time>{time(trip.at)}</time> {describeFailures(trip)}. Last error:{' '}
+                <code>{trip.last_error || 'none, only slow calls'}</code>
+              </li>
+            ))}
+          </ul>
+        </details>
+      )}
       <OverrideForm breaker={breaker} refresh={refresh} />
     </li>
   );
 }
 
 export function Breakers() {
-  const { state: { cluster }, now } = useFeed();
-  const { data, error, reload: refresh } = useResource<Schema<'BreakerList'>>('/admin/v1/breakers', { refreshMs: POLL_MS });
+  const {
+    state: { cluster },
+    now,
+  } = useFeed();
+  const {
+    data,
+    error,
+    reload: refresh,
+  } = useResource<Schema<'BreakerList'>>('/admin/v1/breakers', { refreshMs: POLL_MS });
   const breakers = data && [...data.items].sort((a, b) => Number(a.state === 'closed') - Number(b.state === 'closed'));
   const policy = useResource<Schema<'ActivePolicy'>>('/admin/v1/policy', { refreshMs: POLL_MS }).data?.policy;
   const range: TimeRange = { from: now - HOUR_MS, to: now };
   return (
     <main id="main" tabIndex={-1} aria-busy={!breakers && !error}>
       <h1>Circuit breakers</h1>
-      <p>An open breaker blocks calls to a failing service, so that shoppers do not wait for it. Each orchestrator has its own breakers; these belong to the one that serves this page. Execution breakers belong to the executor leader. An override applies to the whole platform until you clear it.</p>
+      <p>
+        An open breaker blocks calls to a failing service, so that shoppers do not wait for it. Each orchestrator has
+        its own breakers; these belong to the one that serves this page. Execution breakers belong to the executor
+        leader. An override applies to the whole platform until you clear it.
+      </p>
       {error && <p role="alert">{error}</p>}
-      {breakers && <ul className="breakers">
-        {breakers.map((breaker) => <Row key={`${breaker.target} ${breaker.traffic_class} ${breaker.address}`} breaker={breaker} impact={impactOf(breaker, breakers, policy)} name={nameFor(breaker, cluster)} range={range} refresh={refresh} />)}
-        <li className="row breaker" aria-hidden><div className="strip"><Axis range={range} step={600_000} /></div></li>
-      </ul>}
+      {breakers && (
+        <ul className="breakers">
+          {breakers.map((breaker) => (
+            <Row
+              key={`${breaker.target} ${breaker.traffic_class} ${breaker.address}`}
+              breaker={breaker}
+              impact={impactOf(breaker, breakers, policy)}
+              name={nameFor(breaker, cluster)}
+              range={range}
+              refresh={refresh}
+            />
+          ))}
+          <li className="row breaker" aria-hidden>
+            <div className="strip">
+              <Axis range={range} step={600_000} />
+            </div>
+          </li>
+        </ul>
+      )}
       <HatchPattern />
     </main>
   );

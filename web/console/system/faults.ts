@@ -6,10 +6,27 @@ import { leaderOf, nameOf, quorumOf, isDown, type Cluster } from './state';
 export type Fault = Schema<'FaultInjection'>['processes'][number]['possible'][number];
 
 export const FAULTS: Record<Fault, { name: string; done: string; description: string }> = {
-  kill: { name: 'Kill', done: 'killed', description: 'Terminates the process immediately (SIGKILL). The supervisor restarts it.' },
-  freeze: { name: 'Freeze', done: 'frozen', description: 'Suspends the process (SIGSTOP) and resumes it 20 seconds later with its state intact.' },
-  cut_off: { name: 'Cut off', done: 'cut off', description: 'Partitions the process from all others for 20 seconds, in both directions. The database stays reachable because it is on the same host.' },
-  slow: { name: 'Slow down', done: 'slow', description: 'For 20 seconds the process alternately runs for 50 ms and pauses for 200 ms.' },
+  kill: {
+    name: 'Kill',
+    done: 'killed',
+    description: 'Terminates the process immediately (SIGKILL). The supervisor restarts it.',
+  },
+  freeze: {
+    name: 'Freeze',
+    done: 'frozen',
+    description: 'Suspends the process (SIGSTOP) and resumes it 20 seconds later with its state intact.',
+  },
+  cut_off: {
+    name: 'Cut off',
+    done: 'cut off',
+    description:
+      'Partitions the process from all others for 20 seconds, in both directions. The database stays reachable because it is on the same host.',
+  },
+  slow: {
+    name: 'Slow down',
+    done: 'slow',
+    description: 'For 20 seconds the process alternately runs for 50 ms and pauses for 200 ms.',
+  },
 };
 
 const EXPECTED: Record<string, string> = {
@@ -30,15 +47,18 @@ const EXPECTED: Record<string, string> = {
 // Returns the expected effect of `fault` on the process `name` in the cluster's current state.
 export function expected(fault: Fault, name: string, cluster: Cluster): string {
   const member = cluster.members.find((one) => nameOf(one) === name);
-  if (fault === 'slow') return member && name !== leaderOf(cluster) ? 'No interruption. It may lag behind.' : 'Latency rises. Timeouts count as failures.';
+  if (fault === 'slow')
+    return member && name !== leaderOf(cluster)
+      ? 'No interruption. It may lag behind.'
+      : 'Latency rises. Timeouts count as failures.';
   if (member && isDown(member)) return 'Already down.';
   if (member) {
     const remaining = cluster.members.filter((one) => one !== member && !isDown(one)).length;
     if (remaining < quorumOf(cluster)) return EXPECTED.last;
     return EXPECTED[name === leaderOf(cluster) ? 'leader' : 'follower'];
   }
-  const hasPeers = /-\d+$/.test(name);  // A single instance has no numeric suffix.
-  if (!name.startsWith('orchestrator')) return hasPeers ? EXPECTED.checker : EXPECTED[name] ?? '';
+  const hasPeers = /-\d+$/.test(name); // A single instance has no numeric suffix.
+  if (!name.startsWith('orchestrator')) return hasPeers ? EXPECTED.checker : (EXPECTED[name] ?? '');
   if (hasPeers) return EXPECTED.orchestrator;
   return fault === 'cut_off' ? 'Checkout is down: orders are rejected, not charged.' : EXPECTED.onlyOrchestrator;
 }

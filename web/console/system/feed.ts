@@ -6,15 +6,19 @@ import { reduce } from './reduce';
 import { INITIAL_STATE, type Message, type State } from './state';
 import { withBase } from '../../shared/site';
 
-export interface Feed { state: State; now: number }
+export interface Feed {
+  state: State;
+  now: number;
+}
 
-const BATCH_MS = 50;  // The stream starts with hundreds of messages; render them once.
+const BATCH_MS = 50; // The stream starts with hundreds of messages; render them once.
 
 let feed: Feed = { state: INITIAL_STATE, now: Date.now() };
 let state = INITIAL_STATE;
-let clockOffsetMs: number | null = null;  // Server clock minus local clock, in milliseconds.
+let clockOffsetMs: number | null = null; // Server clock minus local clock, in milliseconds.
 let source: EventSource | null = null;
-let renderTimer = 0, tickTimer = 0;
+let renderTimer = 0,
+  tickTimer = 0;
 const listeners = new Set<() => void>();
 
 function publish() {

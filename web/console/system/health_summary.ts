@@ -7,28 +7,43 @@ import { joinNames, duration, plural, time } from '../format';
 import { isDown, leaderOf, nameOf, quorumOf, currentInterval, type Sample, type Service, type State } from './state';
 
 export type Level = 'ok' | 'wait' | 'bad' | 'unknown';
-export interface HealthSummary { level: Level; headline: string; issue: string; detail: string; advice: string }
+export interface HealthSummary {
+  level: Level;
+  headline: string;
+  issue: string;
+  detail: string;
+  advice: string;
+}
 
 // Data is stale after this long without a message. Also the limit for an election.
 const STALE_MS = 5_000;
-const RESTART_GRACE_MS = 300_000;  // Time that the supervisor is given to restart a process.
-const REJECTION_WINDOW_S = 5;  // Rejections older than this no longer raise an alarm.
-export const MAX_LAG_ENTRIES = 100;  // A member that lags by more entries would be slow to take over.
+const RESTART_GRACE_MS = 300_000; // Time that the supervisor is given to restart a process.
+const REJECTION_WINDOW_S = 5; // Rejections older than this no longer raise an alarm.
+export const MAX_LAG_ENTRIES = 100; // A member that lags by more entries would be slow to take over.
 const IMPAIRED_BACKUP = ['stale', 'unreachable', 'wal_gap', 'failing'];
 
 const describeDown = (names: string[]) => `${joinNames(names)} ${names.length === 1 ? 'is' : 'are'} down`;
 
 const EXECUTORS_DISABLED: HealthSummary = {
-  level: 'bad', headline: 'Checkout is down', issue: 'The executors are disabled',
-  detail: 'An operator forced their breaker open. New orders are rejected, not charged.', advice: 'No restart is needed. Clear the override:',
+  level: 'bad',
+  headline: 'Checkout is down',
+  issue: 'The executors are disabled',
+  detail: 'An operator forced their breaker open. New orders are rejected, not charged.',
+  advice: 'No restart is needed. Clear the override:',
 };
 const EXECUTION_DISABLED: HealthSummary = {
-  level: 'wait', headline: 'Orders are delayed', issue: 'Execution is disabled',
-  detail: 'An operator forced its breaker open. Orders are accepted and will be executed once the override is cleared.', advice: 'No restart is needed. Clear the override:',
+  level: 'wait',
+  headline: 'Orders are delayed',
+  issue: 'Execution is disabled',
+  detail: 'An operator forced its breaker open. Orders are accepted and will be executed once the override is cleared.',
+  advice: 'No restart is needed. Clear the override:',
 };
 const DRILL: HealthSummary = {
-  level: 'wait', headline: 'This is a restore drill', issue: 'Checkout is closed',
-  detail: 'This copy changes nothing at the payment provider, and sends no e-mails or webhooks.', advice: 'Check that the orders and books are there, but do not ship or refund from this copy.',
+  level: 'wait',
+  headline: 'This is a restore drill',
+  issue: 'Checkout is closed',
+  detail: 'This copy changes nothing at the payment provider, and sends no e-mails or webhooks.',
+  advice: 'Check that the orders and books are there, but do not ship or refund from this copy.',
 };
 
 const isRequiredAndDown = ({ needed, problem }: Service) => needed && problem !== '';
@@ -43,7 +58,14 @@ function sinceLastOutage(seconds: Sample[]): Sample[] {
 // Returns the summary of the most severe condition at server time `now` (Unix milliseconds).
 export function summarizeHealth(state: State, now: number): HealthSummary {
   const { received_at, cluster } = state;
-  if (!cluster) return { level: 'unknown', headline: 'Connecting to the cluster', issue: '', detail: 'No data yet.', advice: 'Wait.' };
+  if (!cluster)
+    return {
+      level: 'unknown',
+      headline: 'Connecting to the cluster',
+      issue: '',
+      detail: 'No data yet.',
+      advice: 'Wait.',
+    };
   if (now - received_at > STALE_MS) return staleSummary(received_at, now);
   const second = state.seconds.at(-1);
 
@@ -56,15 +78,20 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
 
   if (cluster.closed) {
     return {
-      level: 'bad', headline: 'Checkout is closed', issue: '',
+      level: 'bad',
+      headline: 'Checkout is closed',
+      issue: '',
       detail: 'The stored orders may be incomplete, so no order is accepted or executed. Browsing still works.',
       advice: 'It stays closed until an operator acts:',
     };
   }
   if (cluster.leader_conflict) {
     return {
-      level: 'bad', headline: 'There are two leaders', issue: '',
-      detail: 'Two executors claim leadership in the same term or for different clusters.', advice: 'To diagnose: `./bookstore cluster why`',
+      level: 'bad',
+      headline: 'There are two leaders',
+      issue: '',
+      detail: 'Two executors claim leadership in the same term or for different clusters.',
+      advice: 'To diagnose: `./bookstore cluster why`',
     };
   }
 
@@ -73,29 +100,41 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
   const quorum = quorumOf(cluster);
   if (reachable < quorum) {
     return {
-      level: 'bad', headline: 'Checkout is paused', issue: describeDown(down.map(nameOf)),
+      level: 'bad',
+      headline: 'Checkout is paused',
+      issue: describeDown(down.map(nameOf)),
       detail: `No quorum: ${reachable} of ${cluster.members.length} members reachable. Accepted orders wait. New ones are rejected, not charged.`,
-      advice: 'Restore a member; orders then resume automatically. A crashed process is restarted for you. For a hung one, find its pid with `./bookstore status` and run `kill -9`. If a majority is permanently lost: `./bookstore cluster force-new`. To diagnose: `./bookstore cluster why`',
+      advice:
+        'Restore a member; orders then resume automatically. A crashed process is restarted for you. For a hung one, find its pid with `./bookstore status` and run `kill -9`. If a majority is permanently lost: `./bookstore cluster force-new`. To diagnose: `./bookstore cluster why`',
     };
   }
   const leader = leaderOf(cluster);
   const leaderless_ms = now - (state.lastLeader?.at ?? state.seconds[0]?.at ?? now);
   if (!leader && leaderless_ms > STALE_MS) {
     return {
-      level: 'bad', headline: 'Checkout is paused', issue: 'No leader',
+      level: 'bad',
+      headline: 'Checkout is paused',
+      issue: 'No leader',
       detail: `${plural(reachable, 'member')} reachable, but no leader for ${duration(leaderless_ms)}. Accepted orders wait. New ones are rejected, not charged.`,
       advice: 'To diagnose: `./bookstore cluster why`',
     };
   }
   if (!leader) {
     return {
-      level: 'wait', headline: 'Electing a new leader', issue: '',
-      detail: 'Accepted orders stay in the members’ logs. Checkouts are briefly delayed.', advice: 'None. This takes about a second.',
+      level: 'wait',
+      headline: 'Electing a new leader',
+      issue: '',
+      detail: 'Accepted orders stay in the members’ logs. Checkouts are briefly delayed.',
+      advice: 'None. This takes about a second.',
     };
   }
 
   const requiredDown = cluster.services.filter(isRequiredAndDown);
-  if (forcedOpen.some((breaker) => breaker.endsWith('/execution')) && requiredDown.every(({ name }) => name === 'inventory')) return EXECUTION_DISABLED;
+  if (
+    forcedOpen.some((breaker) => breaker.endsWith('/execution')) &&
+    requiredDown.every(({ name }) => name === 'inventory')
+  )
+    return EXECUTION_DISABLED;
   if (requiredDown.length > 0) return outageSummary(requiredDown, second);
 
   // Every process is healthy, but all checkouts are rejected, for example because of a forced
@@ -104,40 +143,91 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
   const total = (which: 'accepted' | 'refused') => recent.reduce((sum, each) => sum + each[which], 0);
   if (total('refused') > 0 && total('accepted') === 0) {
     return {
-      level: 'bad', headline: 'Checkout is down', issue: '',
+      level: 'bad',
+      headline: 'Checkout is down',
+      issue: '',
       detail: 'All processes respond, but new orders are rejected, not charged. No accepted order is lost.',
       advice: 'To diagnose: `./bookstore cluster why`',
     };
   }
 
-  const current = cluster.members.filter(({ role, behind }) => ['leader', 'follower'].includes(role) && behind <= MAX_LAG_ENTRIES).length;
+  const current = cluster.members.filter(
+    ({ role, behind }) => ['leader', 'follower'].includes(role) && behind <= MAX_LAG_ENTRIES,
+  ).length;
   const leaderText = `${leader} is the leader, and each order is in the log of ${plural(Math.max(quorum, current), 'member')}.`;
   // Orders are not called safe, because the members, the database and the backup may share one disk.
   const headline = 'Orders are accepted';
-  if (IMPAIRED_BACKUP.includes(cluster.backup.state)) return { level: 'bad', headline, issue: 'The backup needs attention', detail: leaderText, advice: 'A lost disk could cost recent orders:' };
+  if (IMPAIRED_BACKUP.includes(cluster.backup.state))
+    return {
+      level: 'bad',
+      headline,
+      issue: 'The backup needs attention',
+      detail: leaderText,
+      advice: 'A lost disk could cost recent orders:',
+    };
   if (down.length > 0) {
     const down_ms = Math.max(...down.map((member) => now - (currentInterval(state, nameOf(member))?.from ?? now)));
     return {
-      level: 'wait', headline, issue: describeDown(down.map(nameOf)),
+      level: 'wait',
+      headline,
+      issue: describeDown(down.map(nameOf)),
       detail: reachable === quorum ? `${leaderText} One more failure would pause checkout.` : leaderText,
-      advice: down_ms < RESTART_GRACE_MS ? `None yet: a crashed process restarts automatically. ${HUNG_PROCESS_ADVICE}` : 'Find out why it is still down: `./bookstore cluster why`',
+      advice:
+        down_ms < RESTART_GRACE_MS
+          ? `None yet: a crashed process restarts automatically. ${HUNG_PROCESS_ADVICE}`
+          : 'Find out why it is still down: `./bookstore cluster why`',
     };
   }
   const optional = cluster.services.filter(({ problem }) => problem);
-  if (optional.length > 0) return { level: 'wait', headline, detail: `${leaderText} Checkout is degraded; see Breakers.`, ...describeServices(optional) };
-  if (cluster.warnings?.length) return { level: 'wait', headline, issue: 'There are warnings', detail: leaderText, advice: 'Review the warnings:' };
-  if (cluster.issues?.length) return { level: 'wait', headline, issue: 'The cluster needs attention', detail: leaderText, advice: 'Review the problems:' };
+  if (optional.length > 0)
+    return {
+      level: 'wait',
+      headline,
+      detail: `${leaderText} Checkout is degraded; see Breakers.`,
+      ...describeServices(optional),
+    };
+  if (cluster.warnings?.length)
+    return { level: 'wait', headline, issue: 'There are warnings', detail: leaderText, advice: 'Review the warnings:' };
+  if (cluster.issues?.length)
+    return {
+      level: 'wait',
+      headline,
+      issue: 'The cluster needs attention',
+      detail: leaderText,
+      advice: 'Review the problems:',
+    };
   const waiting = second?.waiting;
-  if (waiting === null) return { level: 'wait', headline, issue: 'Unfinished orders could not be counted', detail: leaderText, advice: 'To diagnose: `./bookstore cluster why`' };
+  if (waiting === null)
+    return {
+      level: 'wait',
+      headline,
+      issue: 'Unfinished orders could not be counted',
+      detail: leaderText,
+      advice: 'To diagnose: `./bookstore cluster why`',
+    };
   if (waiting?.has_orders === false) {
-    return { level: 'ok', headline: 'Ready for the first order', issue: '', detail: leaderText, advice: 'Place a test order: `./bookstore demo`' };
+    return {
+      level: 'ok',
+      headline: 'Ready for the first order',
+      issue: '',
+      detail: leaderText,
+      advice: 'Place a test order: `./bookstore demo`',
+    };
   }
   const pending = (waiting?.needs_attention.orders ?? 0) + (waiting?.in_review.orders ?? 0);
-  return { level: 'ok', headline, issue: '', detail: leaderText, advice: pending > 0 ? 'Nothing urgent. Pending:' : 'None for the platform.' };
+  return {
+    level: 'ok',
+    headline,
+    issue: '',
+    detail: leaderText,
+    advice: pending > 0 ? 'Nothing urgent. Pending:' : 'None for the platform.',
+  };
 }
 
 const staleSummary = (received_at: number, now: number): HealthSummary => ({
-  level: 'unknown', headline: 'Connection lost', issue: '',
+  level: 'unknown',
+  headline: 'Connection lost',
+  issue: '',
   detail: `The data shown is from ${time(received_at)}, ${duration(now - received_at)} ago. The platform may be healthy: only this page’s connection is known to have failed. Reconnecting automatically.`,
   advice: 'Check on the host: `./bookstore status`',
 });
@@ -161,11 +251,18 @@ function outageSummary(services: Service[], second?: Sample): HealthSummary {
   const { accepted = 0, refused = 0 } = second ?? {};
   const checkoutDown = refused > accepted || (accepted === 0 && services.some(({ name }) => name !== 'inventory'));
   return {
-    level: checkoutDown ? 'bad' : 'wait', headline: checkoutDown ? 'Checkout is down' : 'Orders are delayed', ...describeServices(services),
+    level: checkoutDown ? 'bad' : 'wait',
+    headline: checkoutDown ? 'Checkout is down' : 'Orders are delayed',
+    ...describeServices(services),
     detail: [
-      services.some(({ name }) => name === 'fraud') && 'The failure policy rejects all orders while fraud detection is unavailable.',
+      services.some(({ name }) => name === 'fraud') &&
+        'The failure policy rejects all orders while fraud detection is unavailable.',
       waiting > 0 && `${plural(waiting, 'accepted order')} will be executed later, each exactly once.`,
-      checkoutDown ? 'New orders are rejected, not charged. No accepted order is lost.' : 'No accepted order is lost or charged twice.',
-    ].filter(Boolean).join(' '),
+      checkoutDown
+        ? 'New orders are rejected, not charged. No accepted order is lost.'
+        : 'No accepted order is lost or charged twice.',
+    ]
+      .filter(Boolean)
+      .join(' '),
   };
 }

@@ -16,20 +16,46 @@ export function Leaders({ leader }: { leader?: string }) {
   return (
     <section aria-labelledby="leaders-title">
       <h2 id="leaders-title">Leaders in the last hour</h2>
-      {changes.length === 0 ? <p className="soft">No leader changes.</p> : (
+      {changes.length === 0 ? (
+        <p className="soft">No leader changes.</p>
+      ) : (
         <table className="leaders">
-          <thead className="visually-hidden"><tr>{['Since', 'Leader', 'Term', 'Previous'].map((head) => <th key={head} scope="col">{head}</th>)}</tr></thead>
-          <tbody>{changes.slice(0, SHOWN).map(({ at, leader: id, term, previous_leader, leaderless_ms }) => (
-            <tr key={term}>
-              <td><time>{time(at)}</time></td>
-              <th scope="row"><RichText>{name(id)}</RichText></th>
-              <td>term {count(term)}</td>
-              <td>{previous_leader === null ? 'already leader when monitoring started' : <RichText>{`after ${name(previous_leader)}; no leader for at most ${duration(leaderless_ms)}`}</RichText>}</td>
+          <thead className="visually-hidden">
+            <tr>
+              {['Since', 'Leader', 'Term', 'Previous'].map((head) => (
+                <th key={head} scope="col">
+                  {head}
+                </th>
+              ))}
             </tr>
-          ))}</tbody>
+          </thead>
+          <tbody>
+            {changes.slice(0, SHOWN).map(({ at, leader: id, term, previous_leader, leaderless_ms }) => (
+              <tr key={term}>
+                <td>
+                  <time>{time(at)}</time>
+                </td>
+                <th scope="row">
+                  <RichText>{name(id)}</RichText>
+                </th>
+                <td>term {count(term)}</td>
+                <td>
+                  {previous_leader === null ? (
+                    'already leader when monitoring started'
+                  ) : (
+                    <RichText>{`after ${name(previous_leader)}; no leader for at most ${duration(leaderless_ms)}`}</RichText>
+                  )}
+                </td>
+              </tr>
+            ))}
+          </tbody>
         </table>
       )}
-      {changes.length > SHOWN && <p className="soft">And {count(changes.length - SHOWN)} earlier changes: <code>./bookstore cluster why</code></p>}
+      {changes.length > SHOWN && (
+        <p className="soft">
+          And {count(changes.length - SHOWN)} earlier changes: <code>./bookstore cluster why</code>
+        </p>
+      )}
     </section>
   );
 }

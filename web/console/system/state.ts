@@ -11,9 +11,17 @@ export type Message = { type: 'cluster'; data: Cluster } | { type: 'second'; dat
 export type LaneKind = 'lead' | 'up' | 'learn' | 'down';
 // A period with a constant state. `startUnknown` means that the state already held when observation
 // began.
-export interface Interval { kind: LaneKind; from: number; to: number; startUnknown: boolean }
+export interface Interval {
+  kind: LaneKind;
+  from: number;
+  to: number;
+  startUnknown: boolean;
+}
 // One second of checkout statistics, with the cluster status at that time.
-export interface Sample extends Omit<Second, 'at'> { at: number; cluster: Cluster }
+export interface Sample extends Omit<Second, 'at'> {
+  at: number;
+  cluster: Cluster;
+}
 
 // A change that is listed under "Recent events".
 export type Update = { at: number } & (
@@ -24,18 +32,29 @@ export type Update = { at: number } & (
 );
 
 export interface State {
-  received_at: number; cluster: Cluster | null; seconds: Sample[]; lanes: Record<string, Interval[]>; updates: Update[];
+  received_at: number;
+  cluster: Cluster | null;
+  seconds: Sample[];
+  lanes: Record<string, Interval[]>;
+  updates: Update[];
   // The most recent leader, and when it was last observed.
   lastLeader: { name: string; at: number } | null;
 }
-export const INITIAL_STATE: State = { received_at: 0, cluster: null, seconds: [], lanes: {}, updates: [], lastLeader: null };
+export const INITIAL_STATE: State = {
+  received_at: 0,
+  cluster: null,
+  seconds: [],
+  lanes: {},
+  updates: [],
+  lastLeader: null,
+};
 
 // Length of the history that the console keeps.
 export const HISTORY_MS = 300_000;
 
 // Returns the member's process name, as used in the logs.
 export const nameOf = ({ id, address }: Pick<Member, 'id' | 'address'>) =>
-  (id === 0 ? address : id === 1 ? 'executor' : `executor-${id}`);
+  id === 0 ? address : id === 1 ? 'executor' : `executor-${id}`;
 
 export const leaderOf = (cluster: Cluster) => {
   const leader = cluster.members.find(({ role }) => role === 'leader');

@@ -13,7 +13,8 @@ export type Texts = Record<'code' | 'kind' | 'value' | 'currency' | 'minimum' | 
 export type FieldErrors = Partial<Record<keyof Texts | 'books', string>>;
 
 export const percent = (basisPoints: number) => `${Math.round(basisPoints * 10) / 1000}%`;
-export const discountOf = ({ amount, percentage_basis_points = 0 }: Voucher) => (amount ? money(amount) : percent(percentage_basis_points));
+export const discountOf = ({ amount, percentage_basis_points = 0 }: Voucher) =>
+  amount ? money(amount) : percent(percentage_basis_points);
 
 // Returns the last moment at which the voucher is valid.
 export const lastValidMs = (expiresAt: string) => Date.parse(expiresAt) - 1;
@@ -44,25 +45,39 @@ export function inputOf(texts: Texts, original: Partial<Voucher>): { input: Vouc
   const currency = narrow(texts.currency).toUpperCase();
   const amountIn = (name: 'value' | 'minimum') => {
     const minor = minorUnits(texts[name], currency);
-    if (!minor) errors[name] = `Must be an amount such as ${plain({ currency, minor: 1250 })}, without thousands separators.`;
+    if (!minor)
+      errors[name] = `Must be an amount such as ${plain({ currency, minor: 1250 })}, without thousands separators.`;
     return { currency, minor: minor ?? 0 };
   };
   const input: VoucherInput = { code: narrow(texts.code) || undefined };
   if (texts.kind === 'amount') input.amount = amountIn('value');
-  else if (!(input.percentage_basis_points = basisPointsOf(texts.value))) errors.value = 'Must be a number from 0.01 to 100.';
+  else if (!(input.percentage_basis_points = basisPointsOf(texts.value)))
+    errors.value = 'Must be a number from 0.01 to 100.';
   if (narrow(texts.minimum)) input.minimum = amountIn('minimum');
   if (narrow(texts.usesMax)) {
     input.uses_max = Number(narrow(texts.usesMax));
     if (!/^\d+$/.test(narrow(texts.usesMax))) errors.usesMax = 'Must be a whole number.';
   }
   if (texts.lastDay === lastDayOf(original.expires_at)) input.expires_at = original.expires_at;
-  else if (texts.lastDay && !(endOfDay(texts.lastDay).getTime() > Date.now())) errors.lastDay = 'Must be today or later.';
+  else if (texts.lastDay && !(endOfDay(texts.lastDay).getTime() > Date.now()))
+    errors.lastDay = 'Must be today or later.';
   else if (texts.lastDay) input.expires_at = endOfDay(texts.lastDay).toISOString();
   return { input, errors };
 }
 
-const FIELDS: Record<string, keyof FieldErrors> = { code: 'code', minimum: 'minimum', expires_at: 'lastDay', uses_max: 'usesMax', excluded_books: 'books' };
+const FIELDS: Record<string, keyof FieldErrors> = {
+  code: 'code',
+  minimum: 'minimum',
+  expires_at: 'lastDay',
+  uses_max: 'usesMax',
+  excluded_books: 'books',
+};
 
 // Assigns the server's errors to fields.
-export const fieldErrorsOf = (errors: Schema<'FieldError'>[]): FieldErrors => Object.fromEntries(errors.map(
-  ({ pointer, detail = 'Is not valid.' }) => [pointer.endsWith('/currency') ? 'currency' : FIELDS[pointer.split('/')[1]] ?? 'value', detail]));
+export const fieldErrorsOf = (errors: Schema<'FieldError'>[]): FieldErrors =>
+  Object.fromEntries(
+    errors.map(({ pointer, detail = 'Is not valid.' }) => [
+      pointer.endsWith('/currency') ? 'currency' : (FIELDS[pointer.split('/')[1]] ?? 'value'),
+      detail,
+    ]),
+  );

@@ -5,51 +5,129 @@ import { findBooks } from '../catalogue/book';
 import { conditionSuffix, type BookRecord } from '../catalogue/book_fields';
 import { Field, type FieldOptions } from '../catalogue/book_form';
 import { Checkbox, RadioGroup } from '../components';
-import { fieldErrorsOf, inputOf, textsOf, type ExcludedBook, type FieldErrors, type Texts, type Voucher, type VoucherInput } from './voucher_fields';
+import {
+  fieldErrorsOf,
+  inputOf,
+  textsOf,
+  type ExcludedBook,
+  type FieldErrors,
+  type Texts,
+  type Voucher,
+  type VoucherInput,
+} from './voucher_fields';
 
 export const VOUCHERS = '/admin/v1/vouchers';
 
 function send(input: VoucherInput, { id, version }: Partial<Voucher>) {
   const request = { body: JSON.stringify(input), headers: { 'Content-Type': 'application/json' } };
   if (id === undefined) return fetchJson<Voucher>(VOUCHERS, { ...request, method: 'POST' });
-  return fetchJson<Voucher>(`${VOUCHERS}/${id}`, { ...request, method: 'PUT', headers: { ...request.headers, 'If-Match': `"${version}"` } });
+  return fetchJson<Voucher>(`${VOUCHERS}/${id}`, {
+    ...request,
+    method: 'PUT',
+    headers: { ...request.headers, 'If-Match': `"${version}"` },
+  });
 }
 
-function ExcludedBooks({ books, error, onChange }: { books: ExcludedBook[]; error?: string; onChange: (books: ExcludedBook[]) => void }) {
+function ExcludedBooks({
+  books,
+  error,
+  onChange,
+}: {
+  books: ExcludedBook[];
+  error?: string;
+  onChange: (books: ExcludedBook[]) => void;
+}) {
   const [text, setText] = useState('');
   const [{ found = [], message = '' }, setResult] = useState<{ found?: BookRecord[]; message?: string }>({});
   const latest = useRef(0);
   const fieldset = useRef<HTMLFieldSetElement>(null);
   const search = async () => {
     const request = ++latest.current;
-    const result = !text.trim() ? {} : await findBooks(text.trim()).then(
-      (matches) => ({ found: matches, message: matches.length === 0 ? `No book matches “${text.trim()}”.` : '' }), (failure) => ({ message: errorMessage(failure) }));
+    const result = !text.trim()
+      ? {}
+      : await findBooks(text.trim()).then(
+          (matches) => ({ found: matches, message: matches.length === 0 ? `No book matches “${text.trim()}”.` : '' }),
+          (failure) => ({ message: errorMessage(failure) }),
+        );
     if (request === latest.current) setResult(result);
   };
   // The pressed button disappears, so the focus returns to the search field.
-  const change = (next: ExcludedBook[]) => { onChange(next); fieldset.current?.querySelector('input')?.focus({ preventScroll: true }); };
+  const change = (next: ExcludedBook[]) => {
+    onChange(next);
+    fieldset.current?.querySelector('input')?.focus({ preventScroll: true });
+  };
   return (
     <fieldset ref={fieldset}>
       <legend>Excluded books</legend>
       {books.length === 0 && <p>None. The voucher applies to every book.</p>}
-      <ul className="excluded">{books.map(({ id, title }) => (
-        <li key={id}><span><bdi>{title ?? 'No longer in the catalogue'}</bdi> <code>{id}</code></span>
-          <button type="button" className="button text" aria-label={`Remove ${title ?? id}`} onClick={() => change(books.filter((book) => book.id !== id))}>Remove</button></li>
-      ))}</ul>
-      <div className="book-search" onKeyDown={(event) => { if (event.key === 'Enter' && event.target instanceof HTMLInputElement) { event.preventDefault(); search(); } }}>
-        <Field label="Find a book to exclude" value={text} error={error} hint="Title, author or ISBN. Exclude books with a fixed price." onChange={setText} />
-        <button type="button" className="button second" onClick={search}>Find</button>
+      <ul className="excluded">
+        {books.map(({ id, title }) => (
+          <li key={id}>
+            <span>
+              <bdi>{title ?? 'No longer in the catalogue'}</bdi> <code>{id}</code>
+            </span>
+            <button
+              type="button"
+              className="button text"
+              aria-label={`Remove ${title ?? id}`}
+              onClick={() => change(books.filter((book) => book.id !== id))}
+            >
+              Remove
+            </button>
+          </li>
+        ))}
+      </ul>
+      <div
+        className="book-search"
+        onKeyDown={(event) => {
+          if (event.key === 'Enter' && event.target instanceof HTMLInputElement) {
+            event.preventDefault();
+            search();
+          }
+        }}
+      >
+        <Field
+          label="Find a book to exclude"
+          value={text}
+          error={error}
+          hint="Title, author or ISBN. Exclude books with a fixed price."
+          onChange={setText}
+        />
+        <button type="button" className="button second" onClick={search}>
+          Find
+        </button>
       </div>
       <p aria-live="polite">{message}</p>
-      <ul className="excluded">{found.filter(({ id }) => !books.some((book) => book.id === id)).map(({ id = '', title, authors, condition }) => (
-        <li key={id}><span><bdi>{title}</bdi>{conditionSuffix(condition)} <bdi className="soft">{authors?.[0]}</bdi></span>
-          <button type="button" className="button text" aria-label={`Exclude ${title}`} onClick={() => change([...books, { id, title }])}>Exclude</button></li>
-      ))}</ul>
+      <ul className="excluded">
+        {found
+          .filter(({ id }) => !books.some((book) => book.id === id))
+          .map(({ id = '', title, authors, condition }) => (
+            <li key={id}>
+              <span>
+                <bdi>{title}</bdi>
+                {conditionSuffix(condition)} <bdi className="soft">{authors?.[0]}</bdi>
+              </span>
+              <button
+                type="button"
+                className="button text"
+                aria-label={`Exclude ${title}`}
+                onClick={() => change([...books, { id, title }])}
+              >
+                Exclude
+              </button>
+            </li>
+          ))}
+      </ul>
     </fieldset>
   );
 }
 
-interface VoucherFormProps { voucher: Partial<Voucher>; currency: string; onSaved: (voucher: Voucher) => void; onClose: () => void }
+interface VoucherFormProps {
+  voucher: Partial<Voucher>;
+  currency: string;
+  onSaved: (voucher: Voucher) => void;
+  onClose: () => void;
+}
 
 // Holds the form's values and saves them. A failed save keeps them.
 function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
@@ -59,7 +137,8 @@ function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
   const [disabled, setDisabled] = useState(voucher.disabled ?? false);
   const [failure, setFailure] = useState<{ errors: FieldErrors; message?: string }>({ errors: {} });
   const [saving, setSaving] = useState(false);
-  const reject = (errors: FieldErrors) => setFailure({ errors, message: 'Nothing was saved. Correct the marked fields.' });
+  const reject = (errors: FieldErrors) =>
+    setFailure({ errors, message: 'Nothing was saved. Correct the marked fields.' });
   const save = async (event: FormEvent) => {
     event.preventDefault();
     if (saving) return;
@@ -67,7 +146,12 @@ function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
     if (Object.keys(errors).length > 0) return reject(errors);
     setSaving(true);
     try {
-      onSaved(await send({ ...input, used_only: usedOnly, disabled, excluded_books: books.map(({ id }) => ({ id })) }, voucher));
+      onSaved(
+        await send(
+          { ...input, used_only: usedOnly, disabled, excluded_books: books.map(({ id }) => ({ id })) },
+          voucher,
+        ),
+      );
     } catch (error) {
       const advice = error instanceof ApiError && error.status === 412 ? ' Cancel, and edit it again.' : '';
       if (error instanceof ApiError && error.errors.length > 0) reject(fieldErrorsOf(error.errors));
@@ -81,34 +165,71 @@ function useVoucherForm({ voucher, currency, onSaved }: VoucherFormProps) {
 
 // `currency` is the initial currency of a voucher that has none.
 export function VoucherForm(props: VoucherFormProps) {
-  const { texts, set, books, setBooks, usedOnly, setUsedOnly, disabled, setDisabled, failure, saving, save } = useVoucherForm(props);
+  const { texts, set, books, setBooks, usedOnly, setUsedOnly, disabled, setDisabled, failure, saving, save } =
+    useVoucherForm(props);
   const { id, code, uses } = props.voucher;
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => form.current?.focus(), []);
   useEffect(() => form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus(), [failure]);
-  const field = (name: keyof Texts, label: string, more: FieldOptions) => <Field label={label} value={texts[name]} error={failure.errors[name]} onChange={set(name)} {...more} />;
+  const field = (name: keyof Texts, label: string, more: FieldOptions) => (
+    <Field label={label} value={texts[name]} error={failure.errors[name]} onChange={set(name)} {...more} />
+  );
   const title = id === undefined ? 'New voucher' : `Voucher ${code}`;
   return (
     <form ref={form} className="book-form voucher-form" tabIndex={-1} aria-label={title} onSubmit={save}>
       <h2>{title}</h2>
-      <RadioGroup name="Kind of discount" showLegend options={{ percentage: 'Percentage', amount: 'Amount' }} selected={texts.kind} select={set('kind')} />
+      <RadioGroup
+        name="Kind of discount"
+        showLegend
+        options={{ percentage: 'Percentage', amount: 'Amount' }}
+        selected={texts.kind}
+        select={set('kind')}
+      />
       <div className="book-fields">
-        {field('value', texts.kind === 'amount' ? 'Amount off' : 'Per cent off', { inputMode: 'decimal', hint: 'Off the books, not the delivery.' })}
-        {field('minimum', 'Minimum order', { inputMode: 'decimal', hint: 'Optional. Of all books, before the discount.' })}
-        {(texts.kind === 'amount' || texts.minimum !== '') && field('currency', 'Currency code', { hint: 'The voucher applies only in this currency.' })}
+        {field('value', texts.kind === 'amount' ? 'Amount off' : 'Per cent off', {
+          inputMode: 'decimal',
+          hint: 'Off the books, not the delivery.',
+        })}
+        {field('minimum', 'Minimum order', {
+          inputMode: 'decimal',
+          hint: 'Optional. Of all books, before the discount.',
+        })}
+        {(texts.kind === 'amount' || texts.minimum !== '') &&
+          field('currency', 'Currency code', { hint: 'The voucher applies only in this currency.' })}
       </div>
       <div className="book-fields">
         {field('lastDay', 'Last valid day', { type: 'date', hint: 'Optional. In the shop’s time zone.' })}
-        {field('usesMax', 'Number of uses', { inputMode: 'numeric', hint: `Optional. By all shoppers together.${uses ? ` Used so far: ${uses}.` : ''}` })}
-        {id === undefined && field('code', 'Code', { wide: true, hint: 'At least 6 letters or digits. Leave it empty for a random code that cannot be guessed.' })}
+        {field('usesMax', 'Number of uses', {
+          inputMode: 'numeric',
+          hint: `Optional. By all shoppers together.${uses ? ` Used so far: ${uses}.` : ''}`,
+        })}
+        {id === undefined &&
+          field('code', 'Code', {
+            wide: true,
+            hint: 'At least 6 letters or digits. Leave it empty for a random code that cannot be guessed.',
+          })}
       </div>
-      <Checkbox checked={usedOnly} onChange={setUsedOnly}>Used copies only, for countries with fixed book prices</Checkbox>
+      <Checkbox checked={usedOnly} onChange={setUsedOnly}>
+        Used copies only, for countries with fixed book prices
+      </Checkbox>
       <ExcludedBooks books={books} error={failure.errors.books} onChange={setBooks} />
-      {id !== undefined && <Checkbox checked={disabled} onChange={setDisabled}>Disabled: shoppers cannot use it</Checkbox>}
-      {failure.message && <div className="notice bad"><p role="alert">{failure.message}</p></div>}
+      {id !== undefined && (
+        <Checkbox checked={disabled} onChange={setDisabled}>
+          Disabled: shoppers cannot use it
+        </Checkbox>
+      )}
+      {failure.message && (
+        <div className="notice bad">
+          <p role="alert">{failure.message}</p>
+        </div>
+      )}
       <div className="actions">
-        <button className="button" aria-disabled={saving}>Save</button>
-        <button type="button" className="button second" onClick={props.onClose}>Cancel</button>
+        <button className="button" aria-disabled={saving}>
+          Save
+        </button>
+        <button type="button" className="button second" onClick={props.onClose}>
+          Cancel
+        </button>
       </div>
     </form>
   );

@@ -11,15 +11,23 @@ import { NeedsScope } from '../session';
 import { discountOf, lastValidMs, type Voucher } from './voucher_fields';
 import { VOUCHERS, VoucherForm } from './voucher_form';
 
-const STATUSES: Record<Voucher['status'], string> = { active: 'Active', disabled: 'Disabled', expired: 'Expired', used_up: 'Used up' };
+const STATUSES: Record<Voucher['status'], string> = {
+  active: 'Active',
+  disabled: 'Disabled',
+  expired: 'Expired',
+  used_up: 'Used up',
+};
 const COLUMNS = ['Code', 'Discount', 'Conditions', 'Uses', 'Status', 'No.'];
 
-const conditionsOf = ({ minimum, expires_at, used_only, excluded_books }: Voucher) => [
-  minimum && `from ${money(minimum)}`,
-  expires_at && `until ${day(lastValidMs(expires_at))}`,
-  used_only && 'used copies only',
-  excluded_books.length > 0 && `${plural(excluded_books.length, 'book')} excluded`,
-].filter(Boolean).join(', ') || 'none';
+const conditionsOf = ({ minimum, expires_at, used_only, excluded_books }: Voucher) =>
+  [
+    minimum && `from ${money(minimum)}`,
+    expires_at && `until ${day(lastValidMs(expires_at))}`,
+    used_only && 'used copies only',
+    excluded_books.length > 0 && `${plural(excluded_books.length, 'book')} excluded`,
+  ]
+    .filter(Boolean)
+    .join(', ') || 'none';
 
 // The terms of a damaged voucher are incomplete, so they are neither shown nor offered for saving.
 function Row({ voucher, edit, remove }: { voucher: Voucher; edit: () => void; remove: () => void }) {
@@ -27,15 +35,31 @@ function Row({ voucher, edit, remove }: { voucher: Voucher; edit: () => void; re
   const removal = uses > 0 ? 'Disable' : 'Delete';
   return (
     <tr>
-      <th scope="row" className="nowrap"><code>{code}</code></th>
+      <th scope="row" className="nowrap">
+        <code>{code}</code>
+      </th>
       <td>{!damage && discountOf(voucher)}</td>
       <td>{!damage && conditionsOf(voucher)}</td>
-      <td className="nowrap">{count(uses)}{uses_max && ` of ${count(uses_max)}`}</td>
-      <td className={status === 'active' ? undefined : 'soft'}>{STATUSES[status]}<DamageMark damage={damage} /></td>
+      <td className="nowrap">
+        {count(uses)}
+        {uses_max && ` of ${count(uses_max)}`}
+      </td>
+      <td className={status === 'active' ? undefined : 'soft'}>
+        {STATUSES[status]}
+        <DamageMark damage={damage} />
+      </td>
       <td className="soft">{id}</td>
       <td className="nowrap">
-        {!damage && <button className="button text" aria-label={`Edit ${code}`} onClick={edit}>Edit</button>}
-        {!(disabled && uses > 0) && <button className="button text" aria-label={`${removal} ${code}`} onClick={remove}>{removal}</button>}
+        {!damage && (
+          <button className="button text" aria-label={`Edit ${code}`} onClick={edit}>
+            Edit
+          </button>
+        )}
+        {!(disabled && uses > 0) && (
+          <button className="button text" aria-label={`${removal} ${code}`} onClick={remove}>
+            {removal}
+          </button>
+        )}
       </td>
     </tr>
   );
@@ -48,7 +72,9 @@ async function removeVoucher({ id, code }: Voucher) {
 
 function VoucherList() {
   const [search, setSearch] = useState('');
-  const { page, error, reload, loadMore } = usePages<Schema<'VoucherList'>>(search ? `${VOUCHERS}?q=${encodeURIComponent(search)}` : VOUCHERS);
+  const { page, error, reload, loadMore } = usePages<Schema<'VoucherList'>>(
+    search ? `${VOUCHERS}?q=${encodeURIComponent(search)}` : VOUCHERS,
+  );
   const [open, setOpen] = useState<{ voucher: Partial<Voucher>; currency: string }>();
   const { run, status } = useChange(reload);
   const outcome = useRef<HTMLDivElement>(null);
@@ -58,35 +84,94 @@ function VoucherList() {
     run(change);
     outcome.current?.focus();
   };
-  const onSaved = (saved: Voucher) => finish(async () => `${saved.code} is saved: ${discountOf(saved)} off. Status: ${STATUSES[saved.status].toLowerCase()}.`);
-  const remove = (voucher: Voucher) => (voucher.uses > 0 || confirm(`Delete the voucher ${voucher.code}?`)) && finish(() => removeVoucher(voucher));
-  return <>
-    <p>Shoppers enter a voucher’s code in the checkout. An order that is rejected, fails or is canceled does not count as a use.</p>
-    <div ref={outcome} className="outcome" tabIndex={-1}>{status}</div>
-    {open ? <VoucherForm {...open} onSaved={onSaved} onClose={() => finish(async () => '')} /> : <>
-      <div className="tools">
-        <button className="button" onClick={() => edit({})}>New voucher</button>
-        <form role="search" onSubmit={onFields(({ code }) => setSearch(code.trim()))}>
-          <div className="field"><label htmlFor="voucher-search">Find a code</label><input id="voucher-search" name="code" defaultValue={search} maxLength={32} autoComplete="off" spellCheck={false} /></div>
-          <button className="button second">Find</button>
-        </form>
+  const onSaved = (saved: Voucher) =>
+    finish(
+      async () => `${saved.code} is saved: ${discountOf(saved)} off. Status: ${STATUSES[saved.status].toLowerCase()}.`,
+    );
+  const remove = (voucher: Voucher) =>
+    (voucher.uses > 0 || confirm(`Delete the voucher ${voucher.code}?`)) && finish(() => removeVoucher(voucher));
+  return (
+    <>
+      <p>
+        Shoppers enter a voucher’s code in the checkout. An order that is rejected, fails or is canceled does not count
+        as a use.
+      </p>
+      <div ref={outcome} className="outcome" tabIndex={-1}>
+        {status}
       </div>
-      {page?.items.length === 0 && <p className="soft">{search ? `No code contains “${search}”.` : 'There are no vouchers yet.'}</p>}
-      {page && page.items.length > 0 && <div className="scroll" tabIndex={0} role="region" aria-label="Vouchers">
-        <table>
-          <thead><tr>{COLUMNS.map((name) => <th key={name} scope="col">{name}</th>)}<th scope="col"><span className="visually-hidden">Actions</span></th></tr></thead>
-          <tbody>{page.items.map((voucher) => <Row key={voucher.id} voucher={voucher} edit={() => edit(voucher)} remove={() => remove(voucher)} />)}</tbody>
-        </table>
-      </div>}
-      {page?.next_cursor && <button className="button text" onClick={loadMore}>Show older vouchers</button>}
-      {error && <p role="alert">{error} <button className="button text" onClick={reload}>Retry</button></p>}
-    </>}
-  </>;
+      {open ? (
+        <VoucherForm {...open} onSaved={onSaved} onClose={() => finish(async () => '')} />
+      ) : (
+        <>
+          <div className="tools">
+            <button className="button" onClick={() => edit({})}>
+              New voucher
+            </button>
+            <form role="search" onSubmit={onFields(({ code }) => setSearch(code.trim()))}>
+              <div className="field">
+                <label htmlFor="voucher-search">Find a code</label>
+                <input
+                  id="voucher-search"
+                  name="code"
+                  defaultValue={search}
+                  maxLength={32}
+                  autoComplete="off"
+                  spellCheck={false}
+                />
+              </div>
+              <button className="button second">Find</button>
+            </form>
+          </div>
+          {page?.items.length === 0 && (
+            <p className="soft">{search ? `No code contains “${search}”.` : 'There are no vouchers yet.'}</p>
+          )}
+          {page && page.items.length > 0 && (
+            <div className="scroll" tabIndex={0} role="region" aria-label="Vouchers">
+              <table>
+                <thead>
+                  <tr>
+                    {COLUMNS.map((name) => (
+                      <th key={name} scope="col">
+                        {name}
+                      </th>
+                    ))}
+                    <th scope="col">
+                      <span className="visually-hidden">Actions</span>
+                    </th>
+                  </tr>
+                </thead>
+                <tbody>
+                  {page.items.map((voucher) => (
+                    <Row key={voucher.id} voucher={voucher} edit={() => edit(voucher)} remove={() => remove(voucher)} />
+                  ))}
+                </tbody>
+              </table>
+            </div>
+          )}
+          {page?.next_cursor && (
+            <button className="button text" onClick={loadMore}>
+              Show older vouchers
+            </button>
+          )}
+          {error && (
+            <p role="alert">
+              {error}{' '}
+              <button className="button text" onClick={reload}>
+                Retry
+              </button>
+            </p>
+          )}
+        </>
+      )}
+    </>
+  );
 }
 
 export const Vouchers = () => (
   <main id="main" className="vouchers" tabIndex={-1}>
     <h1>Vouchers</h1>
-    <NeedsScope scope="catalogue" task="Managing vouchers"><VoucherList /></NeedsScope>
+    <NeedsScope scope="catalogue" task="Managing vouchers">
+      <VoucherList />
+    </NeedsScope>
   </main>
 );

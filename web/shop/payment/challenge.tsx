@@ -6,25 +6,39 @@ import { customerRequest } from '../customer';
 import { t } from '../messages';
 import type { Schema } from '../../shared/schema';
 
-const POLL_MS = 1000;  // The server reads the provider at most once a second.
+const POLL_MS = 1000; // The server reads the provider at most once a second.
 const POLL_MAX_MS = 5000;
 
-type SandboxResult = 'passed' | 'failed' | undefined;  // Undefined if the dialog was closed.
+type SandboxResult = 'passed' | 'failed' | undefined; // Undefined if the dialog was closed.
 
 // 'paused': the challenge ended without a result. 'unavailable': it could not be shown.
 type Step = 'waiting' | 'paused' | 'unavailable';
 
 // Shows at most one challenge. Resolves with the step at which the shopper has to act, or with
 // 'waiting' if the payment is decided or `signal` is aborted.
-async function followPayment(orderId: string, signal: AbortSignal, challenge: (clientSecret: string) => Promise<SandboxResult | void>): Promise<Step> {
+async function followPayment(
+  orderId: string,
+  signal: AbortSignal,
+  challenge: (clientSecret: string) => Promise<SandboxResult | void>,
+): Promise<Step> {
   let challenged = false;
   let result: SandboxResult | void = undefined;
   for (let tries = 0; !signal.aborted; tries++) {
-    const payment = await customerRequest<Schema<'PaymentCheck'>>(`/v1/orders/${orderId}/payment`, { method: 'POST', body: { sandbox_challenge: result }, signal })
-      .then(({ body }) => body, (error) => { if (isPermanent(error)) throw error; });
+    const payment = await customerRequest<Schema<'PaymentCheck'>>(`/v1/orders/${orderId}/payment`, {
+      method: 'POST',
+      body: { sandbox_challenge: result },
+      signal,
+    }).then(
+      ({ body }) => body,
+      (error) => {
+        if (isPermanent(error)) throw error;
+      },
+    );
     if (signal.aborted || payment?.status === 'authorised' || payment?.status === 'failed') break;
     if (payment?.status !== 'action_required') {
-      await new Promise((resolve) => { setTimeout(resolve, Math.min(POLL_MAX_MS, POLL_MS * 1.1 ** tries)); });
+      await new Promise((resolve) => {
+        setTimeout(resolve, Math.min(POLL_MAX_MS, POLL_MS * 1.1 ** tries));
+      });
     } else if (challenged) {
       return 'paused';
     } else {
@@ -39,13 +53,24 @@ function SandboxDialog({ onClose }: { onClose: (result: SandboxResult) => void }
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
   return (
-    <dialog ref={dialog} className="challenge" aria-labelledby="challenge-title" onClose={({ currentTarget }) => onClose(currentTarget.returnValue as SandboxResult || undefined)}>
+    <dialog
+      ref={dialog}
+      className="challenge"
+      aria-labelledby="challenge-title"
+      onClose={({ currentTarget }) => onClose((currentTarget.returnValue as SandboxResult) || undefined)}
+    >
       <form method="dialog">
         <h2 id="challenge-title">{t('challenge.title')}</h2>
         <p>{t('challenge.text')}</p>
-        <button className="button" value="passed">{t('challenge.pass')}</button>
-        <button className="button second" value="failed">{t('challenge.fail')}</button>
-        <button className="button text" value="">{t('challenge.close')}</button>
+        <button className="button" value="passed">
+          {t('challenge.pass')}
+        </button>
+        <button className="button second" value="failed">
+          {t('challenge.fail')}
+        </button>
+        <button className="button text" value="">
+          {t('challenge.close')}
+        </button>
       </form>
     </dialog>
   );
@@ -60,7 +85,9 @@ export function Challenge({ orderId }: { orderId: string }) {
     const challenge = async (clientSecret: string) => {
       const { publishable_key: key } = (await apiRequest<ShopInfo>('/v1/shop', { signal: stop.signal })).body.payment;
       if (key) return (await import('./stripe')).runChallenge(key, clientSecret);
-      return new Promise<SandboxResult>((resolve) => { setDialog({ resolve }); }).finally(() => setDialog(undefined));
+      return new Promise<SandboxResult>((resolve) => {
+        setDialog({ resolve });
+      }).finally(() => setDialog(undefined));
     };
     followPayment(orderId, stop.signal, challenge).then(setStep, () => setStep('unavailable'));
     return () => stop.abort();
@@ -72,8 +99,18 @@ export function Challenge({ orderId }: { orderId: string }) {
   return (
     <>
       {dialog && <SandboxDialog onClose={dialog.resolve} />}
-      {step === 'paused' && <p><button className="button" autoFocus onClick={resume}>{t('challenge.resume')}</button></p>}
-      {step === 'unavailable' && <p className="notice bad" role="alert"><span>{t('challenge.load_failed')}</span> <a href="">{t('shop.reload')}</a></p>}
+      {step === 'paused' && (
+        <p>
+          <button className="button" autoFocus onClick={resume}>
+            {t('challenge.resume')}
+          </button>
+        </p>
+      )}
+      {step === 'unavailable' && (
+        <p className="notice bad" role="alert">
+          <span>{t('challenge.load_failed')}</span> <a href="">{t('shop.reload')}</a>
+        </p>
+      )}
     </>
   );
 }

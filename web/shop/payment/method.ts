@@ -2,9 +2,16 @@
 import type { Money } from '../../shared/money';
 import { loadFromTab, saveInTab } from '../tab_storage';
 
-export interface PaymentMethod { id: string; last4?: string }
+export interface PaymentMethod {
+  id: string;
+  last4?: string;
+}
 
-export interface Billing { name?: string; email: string; address: Record<string, string> }
+export interface Billing {
+  name?: string;
+  email: string;
+  address: Record<string, string>;
+}
 
 // The provider's card fields.
 export interface CardElement {
@@ -20,7 +27,8 @@ export interface CardElement {
 const UNDECIDED = ['left', 'stopped', 'gave_up', 'cart_changed', 'perhaps', 'checkout_closed'];
 
 // A method can charge the card, so only this tab keeps it, and only for its attempt (docs/protocol.md A9).
-export const saveMethod = (attemptId: string, method?: PaymentMethod) => saveInTab('method', method && { ...method, attemptId });
+export const saveMethod = (attemptId: string, method?: PaymentMethod) =>
+  saveInTab('method', method && { ...method, attemptId });
 
 // Returns the method of the attempt that ended with `rejection`, if the next attempt should send it again.
 export function savedMethod(rejection?: { press: string; code: string }): PaymentMethod | undefined {

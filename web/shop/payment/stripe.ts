@@ -13,7 +13,9 @@ async function loadStripe(publishableKey: string): Promise<Stripe> {
   if (!window.Stripe) {
     await new Promise((resolve, reject) => {
       setTimeout(reject, LOAD_TIMEOUT_MS);
-      document.head.append(Object.assign(document.createElement('script'), { src: SCRIPT_URL, onload: resolve, onerror: reject }));
+      document.head.append(
+        Object.assign(document.createElement('script'), { src: SCRIPT_URL, onload: resolve, onerror: reject }),
+      );
     });
   }
   return window.Stripe!(publishableKey, { locale: document.documentElement.lang as StripeElementLocale });
@@ -22,30 +24,51 @@ async function loadStripe(publishableKey: string): Promise<Stripe> {
 const amountOf = ({ currency, minor }: Money) => ({ amount: minor, currency: currency.toLowerCase() });
 
 // Stripe rejects some empty strings.
-const billingDetails = ({ name, email, address: { region, ...address } }: Billing) => ({ name, email, address: { ...address, ...region && { state: region } } });
+const billingDetails = ({ name, email, address: { region, ...address } }: Billing) => ({
+  name,
+  email,
+  address: { ...address, ...(region && { state: region }) },
+});
 
 // Mounts the Payment Element, without a PaymentIntent. Rejects if Stripe.js cannot be loaded, and calls
 // `onLoadError` if the element cannot.
-export async function mountCardElement(publishableKey: string, container: HTMLElement, total: Money, onLoadError: () => void): Promise<CardElement> {
+export async function mountCardElement(
+  publishableKey: string,
+  container: HTMLElement,
+  total: Money,
+  onLoadError: () => void,
+): Promise<CardElement> {
   const stripe = await loadStripe(publishableKey);
   const elements = stripe.elements({
-    mode: 'payment', ...amountOf(total), captureMethod: 'manual', paymentMethodCreation: 'manual', paymentMethodTypes: ['card'],
+    mode: 'payment',
+    ...amountOf(total),
+    captureMethod: 'manual',
+    paymentMethodCreation: 'manual',
+    paymentMethodTypes: ['card'],
     appearance: { theme: matchMedia('(prefers-color-scheme: dark)').matches ? 'night' : 'stripe' },
   });
   // The checkout has its own address fields. With 'never', Stripe would require even the parts that a country lacks.
   const element = elements.create('payment', {
-    fields: { billingDetails: { address: 'if_required' } }, wallets: { applePay: 'auto', googlePay: 'auto', link: 'never' },
+    fields: { billingDetails: { address: 'if_required' } },
+    wallets: { applePay: 'auto', googlePay: 'auto', link: 'never' },
   });
   element.on('loaderror', onLoadError);
   element.mount(container);
   return {
-    setTotal: (next) => { elements.update(amountOf(next)); },
-    setReadOnly: (readOnly) => { element.update({ readOnly }); },
+    setTotal: (next) => {
+      elements.update(amountOf(next));
+    },
+    setReadOnly: (readOnly) => {
+      element.update({ readOnly });
+    },
     destroy: () => element.destroy(),
     async createMethod(billing) {
       const submitted = await elements.submit();
       if (submitted.error) return { error: submitted.error.message };
-      const { error, paymentMethod } = await stripe.createPaymentMethod({ elements, params: { billing_details: billingDetails(billing) } });
+      const { error, paymentMethod } = await stripe.createPaymentMethod({
+        elements,
+        params: { billing_details: billingDetails(billing) },
+      });
       return error ? { error: error.message } : { id: paymentMethod.id, last4: paymentMethod.card?.last4 };
     },
   };

@@ -14,7 +14,6 @@ libprotobuf-dev                         messages between processes
 protobuf-compiler-grpc                  gRPC plugin for protoc
 libgrpc++-dev                           calls between processes
 libabsl-dev                             status values
-libdnnl-dev                             oneDNN, runs the embedding model
 libsentencepiece-dev                    tokenizer of the multilingual model
 liblbfgs-dev                            fits the ranking weights and the fraud model
 libboost1.81-dev|libboost1.83-dev       HTTP (Beast), JSON and Describe

@@ -27,7 +27,6 @@ dependencies:
   - make
   - ninja
   - nodejs
-  - onednn=*=omp*
   - openssl
   - pkg-config
   - postgresql=18  # Another major version cannot open the existing databases.

@@ -1,4 +1,4 @@
-# embedding_core is pure (WordPiece, batching, cache). embedding runs the model and links oneDNN.
+# embedding_core is pure (WordPiece, batching, cache). embedding runs the model.
 bookstore_library(NAME embedding_core LAYER 1 PROFILE cpu_bound
   HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/word_piece.h
   SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/word_piece.cc
@@ -15,7 +15,7 @@ bookstore_library(NAME embedding LAYER 2 PROFILE cpu_bound
        loading/model_config.cc loading/model_files.cc loading/safetensors.cc tokenizer/tokenizer_config.cc
        kernels/linear.cc tokenizer/sentence_piece.cc tokenizer/sentence_piece_library.cc
   DEPS base json crypto embedding_core
-  EXTERNAL absl threads dnnl sentencepiece)
+  EXTERNAL absl threads sentencepiece)
 
 # SentencePiece's header conflicts with Abseil's. Its type information is not linked, which the
 # sanitizer's vptr check would need.

@@ -130,9 +130,8 @@ class Encoder::Weights {
   }
 
  private:
-  absl::StatusOr<LinearPtr> make_linear(const Linear::Shape& shape, std::span<const float> weight,
-                                        std::span<const float> bias,
-                                        const LayerNorm* input_norm) const {
+  LinearPtr make_linear(const Linear::Shape& shape, std::span<const float> weight,
+                        std::span<const float> bias, const LayerNorm* input_norm) const {
     if (precision_ == Precision::kFloat32) return make_float_linear(shape, weight, bias, arena_);
     const auto outliers =
         input_norm == nullptr ? std::vector<size_t>() : largest_columns(*input_norm);

@@ -43,7 +43,7 @@ class Encoder {
   void release_pages() const { file_.release_pages(); }
 
   const ModelConfig& config() const { return config_; }
-  // Returns the instruction sets in use, for logging. Examples: "avx512, brg:avx512_core" and
+  // Returns the instruction sets in use, for logging. Examples: "avx512, panels of 64" and
   // "avx512, int8 avx512_vnni".
   std::string implementation() const;
 

@@ -8,7 +8,7 @@ enum class Isa { kBaseline, kAvx2, kAvx512, kAvx512Vnni };
 
 // Returns the widest instruction set that this CPU supports, capped by the environment variable
 // BOOKSTORE_CPU_ISA (baseline, avx2, avx512 or avx512_vnni; other values are ignored). The cap is
-// for tests and benchmarks, and is read once. oneDNN has its own cap, ONEDNN_MAX_CPU_ISA.
+// for tests and benchmarks, and is read once.
 // Thread-safe.
 Isa best_isa();
 // Returns true if `isa` is not wider than best_isa().

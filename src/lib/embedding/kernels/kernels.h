@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-// fp32 SIMD kernels for the encoder operations that oneDNN's matmul does not cover or is slow at.
+// fp32 SIMD kernels for the encoder's operations.
 // One source (kernels_impl.inc) is compiled per instruction set, and best_kernels() selects at run
 // time.
 //
@@ -58,7 +58,7 @@ struct Kernels {
                      const float* bias, float epsilon);
 
   // Computes x Φ(x) in place for `count` values (a multiple of 16). The error is at most 5e-7 ·
-  // max(1, |x|).
+  // max(1, |x|). Exposed for tests.
   void (*gelu)(float* values, size_t count);
 
   // Computes exp(x) in place for `count` non-positive values (a multiple of 16). The relative error

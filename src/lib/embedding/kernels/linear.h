@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "embedding/kernels/kernels.h"
 
 namespace bookstore::embedding {
@@ -52,36 +51,19 @@ class Linear {
   // Computes `destination` [rows × out] from `source` [rows × in].
   virtual void run(const float* source, size_t rows, float* destination,
                    Scratch& scratch) const = 0;
-  // Returns the implementation's name for logging, such as "brg:avx512_core" or "int8 avx512_vnni".
+  // Returns the implementation's name for logging, such as "panels of 64" or "int8 avx512_vnni".
   virtual std::string implementation() const = 0;
 };
 
 // Creates an fp32 linear layer that stores its weights in panels (contiguous blocks of columns) and
-// uses Kernels::multiply (kernels.h) for all row counts. make_float_linear() falls back to it if
-// oneDNN offers no panel layout. oneDNN would then read the plain matrix, whose long strides defeat
-// hardware prefetching, and be slower (docs/adr/0014).
+// uses Kernels::multiply (kernels.h). The long strides of a plain matrix would defeat hardware
+// prefetching (docs/adr/0014).
 //
-// `weight` is [out × in] and `bias` is [out]; both are copied. The weights are stored in `arena`,
-// which must outlive the layer.
-std::unique_ptr<const Linear> make_panel_linear(const Linear::Shape& shape,
+// `weight` is [out × in] and `bias` is [out] (CHECKed); both are copied. The weights are stored in
+// `arena`, which must outlive the layer.
+std::unique_ptr<const Linear> make_float_linear(const Linear::Shape& shape,
                                                 std::span<const float> weight,
                                                 std::span<const float> bias, WeightArena& arena);
-
-// fp32 linear layer. This is the only module that uses oneDNN (2.6 and 3.x).
-//
-// The weights are reordered once into oneDNN's preferred layout for this CPU. oneDNN multiplies
-// whole blocks of kFloatBlockRows rows. The remaining rows, and therefore all short queries, use
-// the kernel in kernels.h, which reads the same weights and is faster for few rows (docs/adr/0014).
-// Blocking also bounds the number of oneDNN primitives: one per block count, created on first use.
-// If that kernel cannot read oneDNN's layout, make_panel_linear() handles all rows.
-inline constexpr size_t kFloatBlockRows = 64;
-
-// Creates the layer. `weight` is [out × in] and `bias` is [out]; both are copied. The weights are
-// stored in `arena`, which must outlive the layer. Returns Internal if oneDNN reports an error.
-absl::StatusOr<std::unique_ptr<const Linear>> make_float_linear(const Linear::Shape& shape,
-                                                                std::span<const float> weight,
-                                                                std::span<const float> bias,
-                                                                WeightArena& arena);
 
 // Creates an int8 linear layer with dynamic quantisation. Weights are quantised once, with one
 // scale per output. Activations are quantised on each run, with one scale and zero point per row.

@@ -14,7 +14,7 @@ constexpr size_t kIn = 96, kOut = 80;
 void expect_matches_reference(const Linear& linear, PostOp post_op,
                               const std::vector<float>& weight, const std::vector<float>& bias) {
   Linear::Scratch scratch;
-  for (const size_t rows : {1, 2, 5, 6, 7, 13, 63, 64, 65, 140, 512}) {
+  for (const size_t rows : {1, 2, 5, 6, 7, 13, 63, 64, 65, 95, 96, 97, 140, 512}) {
     const auto source = random_floats(rows * kIn, 3);
     auto destination = random_floats(rows * kOut, 4);
     const auto expected = reference_product(source, kIn, weight, bias, post_op, destination);
@@ -29,18 +29,7 @@ TEST(FloatLinear, MatchesReferenceForAllRowCountsAndPostOps) {
   const auto weight = random_floats(kIn * kOut, 1), bias = random_floats(kOut, 2);
   WeightArena arena(1 << 20);
   for (const auto post_op : {PostOp::kNone, PostOp::kGelu, PostOp::kAddToDestination}) {
-    const auto linear = make_float_linear({kIn, kOut, post_op}, weight, bias, arena);
-    ASSERT_TRUE(linear.ok()) << linear.status();
-    expect_matches_reference(**linear, post_op, weight, bias);
-  }
-}
-
-// Tested directly because make_float_linear() selects oneDNN on most CPUs.
-TEST(PanelLinear, MatchesReferenceForAllRowCountsAndPostOps) {
-  const auto weight = random_floats(kIn * kOut, 1), bias = random_floats(kOut, 2);
-  WeightArena arena(1 << 20);
-  for (const auto post_op : {PostOp::kNone, PostOp::kGelu, PostOp::kAddToDestination}) {
-    expect_matches_reference(*make_panel_linear({kIn, kOut, post_op}, weight, bias, arena), post_op,
+    expect_matches_reference(*make_float_linear({kIn, kOut, post_op}, weight, bias, arena), post_op,
                              weight, bias);
   }
 }

@@ -35,8 +35,6 @@ add_library(bench STATIC
   checkout/checkout_bench.cc checkout/checkout_report.cc checkout/outage_bench.cc checkout/overload_bench.cc
   checkout/order_account.cc checkout/peer_bench.cc
   checks/service_under_test.cc checks/fraud_bench.cc checks/verification_bench.cc
-  clocks/checker_load.cc clocks/checkers_bench.cc clocks/clock_commands.cc
-  clocks/clock_pairs_bench.cc clocks/clocks_bench.cc
   cluster/closed_loop_load.cc cluster/cluster_bench.cc cluster/cluster_report.cc
   cluster/etcd_cluster.cc cluster/executor_cluster.cc cluster/member_processes.cc
   cluster/submit_request.cc
@@ -59,11 +57,4 @@ bookstore_test(NAME bench_test DEPS bench_load bench_studies EXTERNAL rapidcheck
        load/schedule_test.cc load/interval_stats_test.cc
        search/generated_catalogue_test.cc search/ranking_quality_test.cc)
 
-# Microbenchmarks. Run them directly: build/release/bench/<name>.
-find_package(benchmark REQUIRED)
-add_executable(tokenizer_bench embedding/tokenizer_bench.cc)
-target_link_libraries(tokenizer_bench PRIVATE embedding benchmark::benchmark)
-target_compile_definitions(tokenizer_bench PRIVATE BOOKSTORE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-add_executable(guard_bench resilience/guard_bench.cc)
-target_link_libraries(guard_bench PRIVATE failure_policy benchmark::benchmark)
 add_subdirectory(raft)

@@ -9,7 +9,6 @@
 #include "bench/checkout/peer_bench.h"
 #include "bench/checks/fraud_bench.h"
 #include "bench/checks/verification_bench.h"
-#include "bench/clocks/clock_commands.h"
 #include "bench/cluster/cluster_bench.h"
 #include "bench/embedding/embedding_bench.h"
 #include "bench/recommend/recommend_bench.h"
@@ -316,7 +315,6 @@ void add_bench(CLI::App& app, const ExitCode& exit_code) {
   add_bench_embedding(*command, exit_code);
   add_bench_verification(*command, exit_code);
   add_bench_fraud(*command, exit_code);
-  add_clock_benches(*command, exit_code);
   add_bench_cluster(*command, exit_code);
   command->footer("See also './bookstore bench raft --help', which is a separate program.");
 }

@@ -39,7 +39,6 @@ libssl-dev                              cryptography and certificates
 librapidcheck-dev                       property tests
 libgtest-dev                            tests
 libgmock-dev                            matchers in tests
-libbenchmark-dev                        benchmarks
 ca-certificates                         verifies TLS certificates for downloads
 dpkg-dev                                unpacks pgvector's source package
 curl                                    fetches the embedding model

@@ -2,7 +2,6 @@
 # After a change, run make_lock.py. docs/adr/0124 explains what is missing here.
 channels: [conda-forge]
 dependencies:
-  - benchmark
   - binutils
   - ccache
   - cli11

@@ -420,7 +420,7 @@ constexpr std::string_view kVariablePrefix = "BOOKSTORE_";
 // The variables that are not in the option table, without the prefix.
 constexpr std::string_view kOtherVariables[] = {
     // Services and `up`
-    "CLOCKS", "CPU_ISA", "PLATFORM_KEY", "POSTGRES_BIN", "ROOT",
+    "CPU_ISA", "PLATFORM_KEY", "POSTGRES_BIN", "ROOT",
     // Commands for a remote shop
     "ALLOW_PLAIN_HTTP", "CA_FILE", "CERTIFICATES", "TOKEN_FILE", "URL",
     // The Debian package

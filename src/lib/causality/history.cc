@@ -1,7 +1,6 @@
 #include "causality/history.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <iterator>
 #include <utility>
 
@@ -15,16 +14,6 @@ constexpr uint8_t kHistoryFormat = 1;
 constexpr uint8_t kBundle = 2;
 constexpr size_t kTypicalBytes = 256;  // Typical size of an order's events at a checker.
 constexpr std::string_view kNotMerged = " (clock too large, not merged)";
-
-// Returns true if BOOKSTORE_CLOCKS=off is set. Clocks then never tick and no events are recorded.
-// This exists only to measure the overhead of vector clocks.
-bool clocks_disabled() {
-  static const bool off = [] {
-    const char* const text = std::getenv("BOOKSTORE_CLOCKS");
-    return text != nullptr && std::string_view(text) == "off";
-  }();
-  return off;
-}
 
 std::string chunk(const VectorClock& base, std::string_view events) {
   base::ByteWriter writer;
@@ -73,7 +62,6 @@ History::History(std::string_view host, const VectorClock& initial)
 }
 
 void History::tick(std::string_view text) {
-  if (clocks_disabled()) return;
   if (total_events_ >= kEventsMax) {
     if (!clock_.tick(name_)) ++dropped_events_;
     return;
@@ -98,7 +86,6 @@ const VectorClock& History::send(std::string_view text) {
 }
 
 void History::receive(std::string_view text, const VectorClock& incoming) {
-  if (clocks_disabled()) return;
   const VectorClock before = clock_;
   const bool merged = clock_.merge(incoming);
   if (!clock_.tick(name_)) {

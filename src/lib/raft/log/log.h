@@ -88,8 +88,6 @@ class Log {
   Index committed() const { return committed_; }
   EntryId committed_id() const;
   Index applied() const { return applied_; }
-  // Returns the last index passed to the application, which may still be applying it.
-  Index applying() const { return applying_; }
 
   // Appends the entries in [from, to) to `out`, up to `max_bytes` but at least one unless the range
   // is empty. Returns false if `from` is compacted. CHECK-fails unless from <= to <= last_index() +

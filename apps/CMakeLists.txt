@@ -15,9 +15,6 @@ app(payment payment process stripe)
 app(order_executor order_executor process)
 app(orchestrator catalogue going_live i18n orchestrator process)
 app(bookstore cli)
-# Scripts may still use the name of the former second program.
-add_custom_command(TARGET bookstore_main POST_BUILD
-  COMMAND "${CMAKE_COMMAND}" -E create_symlink bookstore "${CMAKE_BINARY_DIR}/bin/bookstorectl")
 
 set(programs transaction_verification fraud_detection suggestions inventory payment order_executor orchestrator)
 list(TRANSFORM programs REPLACE ".+" "$<TARGET_FILE:\\0_main>")

@@ -21,7 +21,6 @@ function(bookstore_install_program name folder)
 endfunction()
 
 bookstore_install_program(bookstore bin)
-install(FILES "${CMAKE_BINARY_DIR}/bin/bookstorectl" DESTINATION bin COMPONENT runtime)  # a symbolic link
 foreach(name IN ITEMS orchestrator order_executor payment inventory fraud_detection
                       transaction_verification suggestions)
   bookstore_install_program(${name} libexec/bookstore)

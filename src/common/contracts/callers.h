@@ -9,7 +9,7 @@
 // functions are thread-safe.
 namespace bookstore::contracts {
 
-// All roles. `operator` is the role of the process supervisor and of bookstorectl, which use it to
+// All roles. `operator` is the role of the process supervisor and of the commands, which use it to
 // check readiness and manage the executor cluster.
 inline constexpr std::array<std::string_view, 8> kRoles = {
     "orchestrator", "verification", "fraud",    "suggestions",

@@ -22,7 +22,7 @@ struct Endpoints {
   std::string database;               // libpq URL
   bool database_is_external = false;  // true: the platform does not run the database
   std::string key_file;               // path of the orchestrators' platform key
-  std::string admin_token_file;       // read by bookstorectl
+  std::string admin_token_file;       // read by the commands
   std::string certificates;           // certificate folder; empty: no TLS
   std::string sockets;                // folder of the gRPC sockets; empty: TCP
   std::string failure_policy;         // file of deadlines and breaker settings; empty: the default

@@ -34,7 +34,7 @@ Plan plan_abort(const OrderStateMachine& state_machine, const ids::OrderId& id);
 // (docs/protocol.md E5). Later it rejects with `begun`.
 Plan plan_cancel(const OrderStateMachine& state_machine, const ids::OrderId& id);
 
-// The details of one order, shown by `bookstorectl orders show`.
+// The details of one order, shown by `bookstore orders show`.
 struct OrderDetail {
   OrderSummary summary;
   bool leader = false;   // Whether the reporting node is the leader.

@@ -3,11 +3,13 @@
 # implementation of Disk is a separate target.
 bookstore_library(NAME order_executor_core LAYER 2 PROFILE cpu_bound
   HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h
-       coordinator/order_clocks.h state_machine/order_state_machine.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
+       coordinator/order_clocks.h
+       state_machine/dispatch_queue.h state_machine/order_state_machine.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
        replication/snapshot_chunks.h storage/snapshot_store.h replication/state_hash_check.h transport/peer_metadata.h clock/cluster_clock.h
        coordinator/two_phase_commit.h storage/wal.h storage/wal_format.h storage/wal_recovery.h storage/log_file_watch.h
   SRCS state_machine/admin_commands.cc storage/bootstrap.cc state_machine/commands.cc state_machine/format_version.cc storage/raft_storage.cc
-       transport/peer_message.cc state_machine/serialization.cc replication/raft_driver.cc replication/membership.cc coordinator/order_clocks.cc state_machine/order_state_machine.cc
+       transport/peer_message.cc state_machine/serialization.cc replication/raft_driver.cc replication/membership.cc coordinator/order_clocks.cc
+       state_machine/dispatch_queue.cc state_machine/order_state_machine.cc
        storage/hard_state_store.cc replication/replica.cc replication/replica_consistency.cc replication/replica_membership.cc replication/replica_leader.cc
        replication/snapshot_chunks.cc storage/snapshot_store.cc replication/state_hash_check.cc clock/cluster_clock.cc coordinator/two_phase_commit.cc storage/wal.cc
        storage/wal_format.cc storage/wal_recovery.cc storage/log_file_watch.cc

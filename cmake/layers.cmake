@@ -1,21 +1,20 @@
 # Enforces the layering rules. A library is declared with
-#   bookstore_library(NAME inventory LAYER 4 [PROFILE io_bound] HDRS ... SRCS ... DEPS ... EXTERNAL ...)
-# The configure step fails if a dependency is in neither a lower group nor a lower layer of the same
-# group, if a folder links a third-party library that it may not use, or (bookstore_check_includes)
-# if a file includes a header of a target that it does not depend on. A module's I/O-free logic is a
-# separate, lower target, `<name>_core`, in the same folder. build_time.cmake describes the profiles.
+#   bookstore_library(NAME inventory [PROFILE io_bound] HDRS ... SRCS ... DEPS ... EXTERNAL ...)
+# The configure step fails if a dependency is declared later or in a higher group, if a folder links
+# a third-party library that it may not use, or (bookstore_check_includes) if a file includes a header
+# of a target that it does not depend on. A module's I/O-free logic is a separate target,
+# `<name>_core`, which may not depend on an I/O library. build_time.cmake describes the profiles.
 
 include("${CMAKE_CURRENT_LIST_DIR}/build_time.cmake")
 
 define_property(GLOBAL PROPERTY bookstore_libraries)
 
-# From lowest to highest (docs/adr/0118).
+# From lowest to highest (docs/adr/0118). Each is an include root: src/lib/raft/node.h is included as
+# "raft/node.h".
 set(BOOKSTORE_GROUP_ORDER src/lib src/common src/shop src/services src/ops)
+list(TRANSFORM BOOKSTORE_GROUP_ORDER PREPEND "${CMAKE_SOURCE_DIR}/" OUTPUT_VARIABLE BOOKSTORE_INCLUDE_ROOTS)
 
-# Each of these folders is an include root: src/lib/raft/node.h is included as "raft/node.h".
-set(BOOKSTORE_SOURCE_GROUPS lib common shop services ops)
-list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${CMAKE_SOURCE_DIR}/src/"
-     OUTPUT_VARIABLE BOOKSTORE_INCLUDE_ROOTS)
+set(BOOKSTORE_IO_LIBRARIES http http_user_agent postgres rpc)
 
 function(bookstore_use_externals target folder)
   foreach(external IN LISTS ARGN)
@@ -31,16 +30,15 @@ function(bookstore_use_externals target folder)
   endforeach()
 endfunction()
 
-# Records the group and layer of the library `name` in the folder `path`. Fails unless each
-# dependency in ARGN is in a lower group, or in a lower layer of the same group.
-function(bookstore_place_library name path layer)
+# Records the group of the library `name` in the folder `path`. Fails unless each dependency in ARGN
+# is in the same or a lower group and is already declared, which excludes cycles.
+function(bookstore_place_library name path)
   string(REGEX MATCH "^src/[^/]+" group "${path}")
   list(FIND BOOKSTORE_GROUP_ORDER "${group}" rank)
   if(rank EQUAL -1)
     message(FATAL_ERROR "${name}: ${path} is in none of the groups ${BOOKSTORE_GROUP_ORDER}")
   endif()
   foreach(dep IN LISTS ARGN)
-    get_property(dep_layer GLOBAL PROPERTY bookstore_layer_${dep})
     get_property(dep_group GLOBAL PROPERTY bookstore_group_${dep})
     list(FIND BOOKSTORE_GROUP_ORDER "${dep_group}" dep_rank)
     if(dep_rank EQUAL -1)
@@ -48,23 +46,36 @@ function(bookstore_place_library name path layer)
     elseif(dep_rank GREATER rank)
       message(FATAL_ERROR "${name} (${group}) may not link ${dep} (${dep_group}): "
                           "a target may not link a higher group")
-    elseif(dep_rank EQUAL rank AND NOT dep_layer LESS layer)
-      message(FATAL_ERROR "${name} (layer ${layer}) may not link ${dep} (layer ${dep_layer}): "
-                          "within a group, a target may only link lower layers")
     endif()
   endforeach()
   set_property(GLOBAL PROPERTY bookstore_group_${name} "${group}")
-  set_property(GLOBAL PROPERTY bookstore_layer_${name} ${layer})
+endfunction()
+
+# Fails if `name` is a core and a dependency in ARGN is or links an I/O library.
+function(bookstore_check_core name)
+  if(NOT name MATCHES "_core$")
+    return()
+  endif()
+  foreach(dep IN LISTS ARGN)
+    get_property(closure GLOBAL PROPERTY bookstore_closure_${dep})
+    foreach(io IN LISTS BOOKSTORE_IO_LIBRARIES)
+      if(io IN_LIST closure)
+        message(FATAL_ERROR "${name} may not link ${dep}: a core may not depend on the I/O library '${io}'. "
+                            "Move the code that needs it to the module's main target")
+      endif()
+    endforeach()
+  endforeach()
 endfunction()
 
 function(bookstore_library)
-  cmake_parse_arguments(LIB "" "NAME;LAYER;PROFILE" "HDRS;SRCS;DEPS;EXTERNAL" ${ARGN})
-  if(LIB_UNPARSED_ARGUMENTS OR NOT LIB_NAME OR "${LIB_LAYER}" STREQUAL "")
-    message(FATAL_ERROR "bookstore_library: NAME and LAYER are required; unknown: ${LIB_UNPARSED_ARGUMENTS}")
+  cmake_parse_arguments(LIB "" "NAME;PROFILE" "HDRS;SRCS;DEPS;EXTERNAL" ${ARGN})
+  if(LIB_UNPARSED_ARGUMENTS OR NOT LIB_NAME)
+    message(FATAL_ERROR "bookstore_library: NAME is required; unknown: ${LIB_UNPARSED_ARGUMENTS}")
   endif()
   get_filename_component(folder "${CMAKE_CURRENT_SOURCE_DIR}" NAME)
   file(RELATIVE_PATH path "${CMAKE_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
-  bookstore_place_library(${LIB_NAME} "${path}" ${LIB_LAYER} ${LIB_DEPS})
+  bookstore_place_library(${LIB_NAME} "${path}" ${LIB_DEPS})
+  bookstore_check_core(${LIB_NAME} ${LIB_DEPS})
   if(LIB_SRCS)
     add_library(${LIB_NAME} STATIC ${LIB_SRCS})
   else()

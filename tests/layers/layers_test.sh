@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests that cmake/layers.cmake rejects each kind of forbidden dependency. Configures a small project
-# with the real rules: lib/low (layer 0) and services/high (layer 1). Runs from the repository root.
+# with the real rules: lib/low and services/high. Runs from the repository root.
 set -euo pipefail
 
 project=$(mktemp -d)
@@ -22,7 +22,7 @@ touch "$low/part/low.h" "$low/unlisted.h" "$high/part/high.h"
 configure() {
   echo "#include $1" >"$low/part/low.cc"
   echo "#include $2" >"$high/high.cc"
-  echo "bookstore_library(NAME low LAYER 0 HDRS part/low.h SRCS part/low.cc)" >"$low/CMakeLists.txt"
+  echo "bookstore_library(NAME low HDRS part/low.h SRCS part/low.cc)" >"$low/CMakeLists.txt"
   echo "bookstore_library(NAME high HDRS part/high.h SRCS high.cc $3)" >"$high/CMakeLists.txt"
   cmake -S "$project" -B "$project/build" -G Ninja 2>&1 | tr -s ' \n' ' '
 }
@@ -36,39 +36,48 @@ expect_error() {
   fi
 }
 
-own='"low/part/low.h"' allowed='LAYER 1 DEPS low'
+own='"low/part/low.h"' allowed='DEPS low'
 configure "$own" "$own" "$allowed"
 expect_error "of 'high', which 'low' does not link" '"high/part/high.h"' "$own" "$allowed"
 expect_error "of 'high', which 'low' does not link" '<high/part/high.h>' "$own" "$allowed"
 expect_error "of 'high', which 'low' does not link" '"../../../services/high/part/high.h"' "$own" "$allowed"
-expect_error "of 'low', which 'high' does not link" "$own" "$own" 'LAYER 1'
+expect_error "of 'low', which 'high' does not link" "$own" "$own" ''
 expect_error "which no library lists in HDRS" "$own" '"low/unlisted.h"' "$allowed"
 expect_error "src/ may not include that folder" "$own" '"tests/fakes/clock.h"' "$allowed"
 expect_error "'pq' may be linked in low only" "$own" "$own" "$allowed EXTERNAL pq"
+expect_error "'later' is not a library declared before it" "$own" "$own" "$allowed later"
 
-# expect_link MESSAGE FOLDER LAYER DEPENDENCY_FOLDER
-# The dependency is in layer 1. An empty MESSAGE means that the link is allowed.
+for io in http http_user_agent postgres rpc; do
+  libraries="$allowed)
+    bookstore_library(NAME $io)
+    bookstore_library(NAME store DEPS $io)
+    bookstore_library(NAME rules_core DEPS"
+  expect_error "may not depend on the I/O library '$io'" "$own" "$own" "$libraries store"
+done
+expect_error "may not depend on the I/O library 'rpc'" "$own" "$own" "$libraries rpc"
+configure "$own" "$own" "$libraries low"
+
+# expect_link MESSAGE FOLDER DEPENDENCY_FOLDER
+# An empty MESSAGE means that the link is allowed.
 expect_link() {
   cat >"$project/CMakeLists.txt" <<CMAKE
 cmake_minimum_required(VERSION 3.25)
 project(layers_test LANGUAGES CXX)
 include("$PWD/cmake/layers.cmake")
-add_subdirectory($4/used)
+add_subdirectory($3/used)
 add_subdirectory($2/user)
 CMAKE
-  mkdir -p "$project/$4/used" "$project/$2/user"
-  echo "bookstore_library(NAME used LAYER 1)" >"$project/$4/used/CMakeLists.txt"
-  echo "bookstore_library(NAME user LAYER $3 DEPS used)" >"$project/$2/user/CMakeLists.txt"
+  mkdir -p "$project/$3/used" "$project/$2/user"
+  echo "bookstore_library(NAME used)" >"$project/$3/used/CMakeLists.txt"
+  echo "bookstore_library(NAME user DEPS used)" >"$project/$2/user/CMakeLists.txt"
   if [[ -z $1 ]]; then configure "$own" "$own" ''; else expect_error "$1" "$own" "$own" ''; fi
 }
 
-expect_link "" src/lib 2 src/lib
-expect_link "may only link lower layers" src/lib 1 src/lib
-expect_link "may only link lower layers" src/shop/ordering 1 src/shop/catalogue
-expect_link "is in none of the groups" src/other 2 src/lib
+expect_link "" src/lib src/lib
+expect_link "is in none of the groups" src/other src/lib
 lower=src/lib
-for higher in src/common src/shop/ordering src/services src/ops; do
-  expect_link "" "$higher" 0 "$lower"
-  expect_link "may not link a higher group" "$lower" 2 "$higher"
+for higher in src/common src/shop src/services src/ops; do
+  expect_link "" "$higher" "$lower"
+  expect_link "may not link a higher group" "$lower" "$higher"
   lower=$higher
 done

@@ -1,4 +1,4 @@
-bookstore_library(NAME checkers LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME checkers PROFILE cpu_bound
   HDRS order_lifecycle.h order_registry.h required_order.h tombstones.h
   SRCS order_lifecycle.cc order_registry.cc required_order.cc tombstones.cc
   DEPS base causality)

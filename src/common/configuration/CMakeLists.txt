@@ -1,4 +1,4 @@
-bookstore_library(NAME configuration LAYER 3
+bookstore_library(NAME configuration
   HDRS option_table.h option_types.h
   SRCS option_table.cc option_types.cc
   DEPS base http process_core

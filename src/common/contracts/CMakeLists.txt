@@ -33,7 +33,7 @@ endforeach()
 add_custom_target(generated_headers DEPENDS ${generated})  # for clangd and clang-tidy
 add_dependencies(generated_headers otlp_header)
 
-bookstore_library(NAME contracts LAYER 1
+bookstore_library(NAME contracts
   HDRS callers.h method.h methods.h
   SRCS callers.cc ${generated}
   DEPS base traffic_class

@@ -1,4 +1,4 @@
-bookstore_library(NAME crash LAYER 0
+bookstore_library(NAME crash
   HDRS crash_point.h durable_writes.h
   SRCS crash_point.cc
   DEPS base)

@@ -1,7 +1,7 @@
-# A separate target, so that method descriptors in layer 1 can name their traffic class.
-bookstore_library(NAME traffic_class LAYER 0 HDRS traffic_class.h SRCS traffic_class.cc)
+# A separate target, so that method descriptors can name their traffic class without linking the policy.
+bookstore_library(NAME traffic_class HDRS traffic_class.h SRCS traffic_class.cc)
 
-bookstore_library(NAME failure_policy LAYER 1
+bookstore_library(NAME failure_policy
   HDRS adaptive_limit.h failure_policy.h guard.h
   SRCS adaptive_limit.cc failure_policy.cc guard.cc
   DEPS base resilience traffic_class)
@@ -15,7 +15,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${policy}")
 file(READ "${policy}" BOOKSTORE_FAILURE_POLICY)
 configure_file(built_in_policy.cc.in built_in_policy.cc @ONLY)
 
-bookstore_library(NAME failure_policy_file LAYER 2
+bookstore_library(NAME failure_policy_file
   HDRS policy_file.h
   SRCS policy_file.cc "${CMAKE_CURRENT_BINARY_DIR}/built_in_policy.cc"
   DEPS base json failure_policy

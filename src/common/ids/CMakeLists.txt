@@ -1,4 +1,4 @@
-bookstore_library(NAME ids LAYER 0 PROFILE cpu_bound
+bookstore_library(NAME ids PROFILE cpu_bound
   HDRS ids.h
   SRCS ids.cc
   DEPS base)

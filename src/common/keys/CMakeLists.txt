@@ -1,4 +1,4 @@
-bookstore_library(NAME keys LAYER 1
+bookstore_library(NAME keys
   HDRS customer_token.h platform_key.h
   SRCS customer_token.cc platform_key.cc
   DEPS base crypto ids)

@@ -1,4 +1,4 @@
-bookstore_library(NAME money LAYER 0 PROFILE cpu_bound
+bookstore_library(NAME money PROFILE cpu_bound
   HDRS money.h
   SRCS money.cc
   DEPS base)

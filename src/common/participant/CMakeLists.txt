@@ -1,10 +1,10 @@
-bookstore_library(NAME participant_core LAYER 2
+bookstore_library(NAME participant_core
   HDRS result.h
   SRCS result.cc
   DEPS base causality ids
   EXTERNAL absl)
 
-bookstore_library(NAME participant LAYER 3
+bookstore_library(NAME participant
   HDRS service.h
   SRCS service.cc
   DEPS base causality contracts participant_core rpc telemetry)

@@ -16,9 +16,9 @@ add_custom_command(OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/version.cc"
           "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/version.cc" -P "${CMAKE_CURRENT_SOURCE_DIR}/version.cmake"
   DEPENDS version.cc.in version.cmake ${head_log} VERBATIM)
 
-bookstore_library(NAME process_core LAYER 1 HDRS options.h SRCS options.cc DEPS base EXTERNAL absl)
+bookstore_library(NAME process_core HDRS options.h SRCS options.cc DEPS base EXTERNAL absl)
 
-bookstore_library(NAME process LAYER 3
+bookstore_library(NAME process
   HDRS clock_host.h command_line.h database_options.h file_watch.h health_routes.h policy_options.h process.h readiness.h transport_options.h version.h
   SRCS clock_host.cc command_line.cc file_watch.cc health_routes.cc policy_options.cc process.cc readiness.cc transport_options.cc
        "${CMAKE_CURRENT_BINARY_DIR}/version.cc"

@@ -1,4 +1,4 @@
-bookstore_library(NAME validation LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME validation PROFILE cpu_bound
   HDRS address.h card.h country.h field_error.h postal_code.h text.h
   SRCS address.cc card.cc country.cc postal_code.cc
   DEPS base

@@ -1,4 +1,4 @@
-bookstore_library(NAME causality LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME causality PROFILE cpu_bound
   HDRS history.h recorder.h shiviz.h
        timeline.h vector_clock.h
   SRCS history.cc shiviz.cc timeline.cc

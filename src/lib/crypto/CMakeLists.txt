@@ -1,4 +1,4 @@
-bookstore_library(NAME crypto LAYER 1
+bookstore_library(NAME crypto
   HDRS aead.h certificate.h hash.h secret.h
   SRCS aead.cc certificate.cc hash.cc secret.cc
   DEPS base

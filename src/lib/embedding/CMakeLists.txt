@@ -1,11 +1,11 @@
 # embedding_core is pure (WordPiece, batching, cache). embedding runs the model.
-bookstore_library(NAME embedding_core LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME embedding_core PROFILE cpu_bound
   HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/word_piece.h
   SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/word_piece.cc
   DEPS base
   EXTERNAL absl threads)
 
-bookstore_library(NAME embedding LAYER 2 PROFILE cpu_bound
+bookstore_library(NAME embedding PROFILE cpu_bound
   HDRS bulk.h kernels/byte_kernels.h loading/config_file.h encoder.h kernels/isa.h kernels/kernels.h
        kernels/linear.h loading/manifest.h loading/mapped_file.h model.h loading/model_config.h loading/model_files.h
        kernels/precision.h loading/safetensors.h tokenizer/tokenizer_config.h

@@ -1,13 +1,16 @@
-bookstore_library(NAME http_user_agent LAYER 1
-  HDRS response.h user_agent.h
-  SRCS response.cc user_agent.cc
-  DEPS base
+# Requests and responses as values. No I/O.
+bookstore_library(NAME http_core HDRS message.h response.h SRCS message.cc response.cc DEPS base json EXTERNAL absl)
+
+bookstore_library(NAME http_user_agent
+  HDRS user_agent.h
+  SRCS user_agent.cc
+  DEPS base http_core
   EXTERNAL absl curl)
 
-bookstore_library(NAME http LAYER 2
-  HDRS accept.h address.h body_limit_override.h client.h compression.h cross_origin.h forwarding_exchange.h message.h net.h pending_exchange.h problem.h public_url.h request_reader.h router.h server.h session.h trusted_proxies.h
-  SRCS accept.cc address.cc client.cc compression.cc cross_origin.cc message.cc problem.cc public_url.cc request_reader.cc router.cc server.cc session.cc session_stream.cc trusted_proxies.cc
-  DEPS base http_user_agent json telemetry
+bookstore_library(NAME http
+  HDRS accept.h address.h body_limit_override.h client.h compression.h cross_origin.h forwarding_exchange.h net.h pending_exchange.h problem.h public_url.h request_reader.h router.h server.h session.h trusted_proxies.h
+  SRCS accept.cc address.cc client.cc compression.cc cross_origin.cc problem.cc public_url.cc request_reader.cc router.cc server.cc session.cc session_stream.cc trusted_proxies.cc
+  DEPS base http_core http_user_agent json telemetry
   EXTERNAL absl boost threads zlib)
 
 if(BOOKSTORE_SANITIZE STREQUAL "thread")

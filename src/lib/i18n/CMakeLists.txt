@@ -1,4 +1,4 @@
-bookstore_library(NAME i18n LAYER 0
+bookstore_library(NAME i18n
   HDRS locale_data.h
   SRCS locale_data.cc
   EXTERNAL icu)

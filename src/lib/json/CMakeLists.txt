@@ -1,4 +1,4 @@
-bookstore_library(NAME json LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME json PROFILE cpu_bound
   HDRS encode.h field.h fwd.h json.h problem.h
   SRCS field.cc json.cc parse.cc problem.cc write.cc
   DEPS base

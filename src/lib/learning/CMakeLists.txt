@@ -1,5 +1,5 @@
 # Offline fitting and evaluation: data files, numerical optimisation and charts.
-bookstore_library(NAME learning LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME learning PROFILE cpu_bound
   HDRS chart.h data_file.h list_metrics.h minimise.h
   SRCS chart.cc data_file.cc list_metrics.cc minimise.cc
   DEPS base

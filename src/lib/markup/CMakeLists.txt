@@ -1,5 +1,5 @@
 # XML, HTML and Markdown from untrusted files.
-bookstore_library(NAME markup LAYER 1
+bookstore_library(NAME markup
   HDRS html_text.h markdown.h xml.h
   SRCS html_text.cc markdown.cc xml.cc
   DEPS base

@@ -6,12 +6,12 @@ add_custom_command(OUTPUT "${out}.pb.cc" "${out}.pb.h"
   DEPENDS "${source}" VERBATIM)
 add_custom_target(otlp_header DEPENDS "${out}.pb.h")
 
-bookstore_library(NAME otlp_messages LAYER 1 SRCS "${out}.pb.cc" DEPS base EXTERNAL protobuf)
+bookstore_library(NAME otlp_messages SRCS "${out}.pb.cc" DEPS base EXTERNAL protobuf)
 target_compile_options(otlp_messages PRIVATE -w)
 set_target_properties(otlp_messages PROPERTIES UNITY_BUILD OFF)
 target_include_directories(otlp_messages SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 
-bookstore_library(NAME otlp LAYER 2
+bookstore_library(NAME otlp
   HDRS config.h exporter.h
   SRCS config.cc exporter.cc
   DEPS base http_user_agent otlp_messages telemetry

@@ -1,4 +1,4 @@
-bookstore_library(NAME raft LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME raft PROFILE cpu_bound
   HDRS membership/changer.h codec.h membership/configuration.h core.h describe.h log_repair.h log/entry.h tracker.h log/log.h
        log/memory_storage.h message.h node.h quorum.h options.h
        read_queue.h ready.h log/storage.h types.h

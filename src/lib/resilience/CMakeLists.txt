@@ -1,5 +1,5 @@
 # Failure-handling algorithms without I/O, used by rpc, http and checkout.
-bookstore_library(NAME resilience LAYER 1
+bookstore_library(NAME resilience
   HDRS admission.h circuit_breaker.h cpu_limit.h retry_budget.h
     token_buckets.h
   SRCS circuit_breaker.cc cpu_limit.cc admission.cc token_buckets.cc

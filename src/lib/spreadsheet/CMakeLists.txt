@@ -1,11 +1,11 @@
 # Reads .xlsx workbooks.
-bookstore_library(NAME spreadsheet LAYER 2
+bookstore_library(NAME spreadsheet
   HDRS cell_text.h xlsx.h
   SRCS cell_text.cc xlsx.cc
   DEPS base markup
   EXTERNAL absl zip)
 
-bookstore_library(NAME spreadsheet_test_workbook LAYER 2
+bookstore_library(NAME spreadsheet_test_workbook
   HDRS test_workbook.h
   SRCS test_workbook.cc
   DEPS base

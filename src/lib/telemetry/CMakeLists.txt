@@ -1,4 +1,4 @@
-bookstore_library(NAME telemetry LAYER 1
+bookstore_library(NAME telemetry
   HDRS descriptors.h log.h log_line.h log_parser.h metrics.h span.h throttle.h trace.h
   SRCS descriptors.cc log.cc log_parser.cc metrics.cc span.cc throttle.cc trace.cc
   DEPS base

@@ -1,5 +1,5 @@
 # Terminal output for command-line tools: tables, colours, progress bars and local times.
-bookstore_library(NAME terminal LAYER 1
+bookstore_library(NAME terminal
   HDRS console.h local_time.h text.h
   SRCS console.cc local_time.cc text.cc
   DEPS base

@@ -6,14 +6,14 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${help}")
 file(READ "${help}" BOOKSTORE_HELP)
 configure_file(command_summary.cc.in command_summary.cc @ONLY)
 
-bookstore_library(NAME reconcile_core LAYER 4
+bookstore_library(NAME reconcile_core
   HDRS recovery/reconcile_plan.h SRCS recovery/reconcile_plan.cc
   DEPS base inventory_core money orders_core payment_core EXTERNAL absl)
 
 bookstore_test(NAME reconcile_core_test LABELS fast pure DEPS reconcile_core
   SRCS recovery/reconcile_plan_test.cc)
 
-bookstore_library(NAME cli LAYER 7
+bookstore_library(NAME cli
   HDRS admin_client.h cli.h command_line.h command_summary.h commands.h exit_code.h shop.h
        audit/audit.h audit/causality_check.h audit/damaged_orders.h audit/provider_ledger.h audit/refund_queries.h
        catalogue/embed_jsonl.h catalogue/import_report_text.h

@@ -1,6 +1,6 @@
 # Runs the shop's processes on one host: supervisor, embedded PostgreSQL, state folder, port
 # allocation and fault injection.
-bookstore_library(NAME platform LAYER 4
+bookstore_library(NAME platform
   HDRS state/address.h certificates.h supervisor/subprocess.h state/endpoints.h cluster_startup.h os/fd.h state/install_paths.h supervisor/log_collector.h platform.h os/ports.h
        postgres/postgres_versions.h postgres/embedded_postgres.h os/connection_owners.h os/procfs.h service_specs.h supervisor/signals.h
        state/state_dir.h supervisor/status_file.h supervisor/supervisor.h postgres/timeline_watch.h wait_ready.h postgres/temporary_database.h

@@ -1,5 +1,5 @@
 # Fraud scoring: a pure core (features, scorer, velocity counters) and the gRPC service.
-bookstore_library(NAME fraud_detection_core LAYER 1 PROFILE cpu_bound
+bookstore_library(NAME fraud_detection_core PROFILE cpu_bound
   HDRS assessment.h counters.h features.h labels/evidence.h learning/example.h learning/model.h lru_map.h scorer.h
        read_watermark.h tables.h
   SRCS assessment.cc counters.cc features.cc labels/evidence.cc learning/model.cc scorer.cc
@@ -18,7 +18,7 @@ file(READ "${rules}" BOOKSTORE_FRAUD_RULES)
 configure_file(built_in_rules.cc.in built_in_rules.cc @ONLY)
 
 # Rules files, model files, training and the replay of a file of events.
-bookstore_library(NAME fraud_detection_learning LAYER 2 PROFILE cpu_bound
+bookstore_library(NAME fraud_detection_learning PROFILE cpu_bound
   HDRS built_in_rules.h learning/events.h learning/scorer_file.h learning/model_file.h learning/training.h
        rules_file.h
   SRCS learning/events.cc learning/scorer_file.cc learning/model_file.cc learning/training.cc rules_file.cc
@@ -31,7 +31,7 @@ bookstore_test(NAME fraud_detection_learning_test LABELS fast pure DEPS fraud_de
        rules_file_test.cc)
 
 # Backtests, baselines and the check before a model's promotion.
-bookstore_library(NAME fraud_detection_evaluation LAYER 3
+bookstore_library(NAME fraud_detection_evaluation
   HDRS evaluation/backtest.h evaluation/baselines.h evaluation/metrics.h evaluation/periods.h
   SRCS evaluation/backtest.cc evaluation/baselines.cc evaluation/metrics.cc evaluation/periods.cc
   DEPS base fraud_detection_core fraud_detection_learning learning
@@ -41,13 +41,13 @@ bookstore_test(NAME fraud_detection_evaluation_test LABELS fast pure DEPS fraud_
   SRCS evaluation/backtest_test.cc evaluation/metrics_test.cc)
 
 # The tables of assessments, labels, lists and models, for the service and the command-line tool.
-bookstore_library(NAME fraud_store LAYER 3
+bookstore_library(NAME fraud_store
   HDRS store/assessments.h store/examples.h store/labels.h store/lists.h store/models.h store/sql.h
   SRCS store/assessments.cc store/labels.cc store/lists.cc store/models.cc
   DEPS base contracts fraud_detection_core ids json postgres
   EXTERNAL absl)
 
-bookstore_library(NAME fraud_detection LAYER 4
+bookstore_library(NAME fraud_detection
   HDRS history.h ip_countries.h options.h active_rules.h service.h subject_keys.h
        admin/admin_service.h state/assessment_writer.h state/stored_state.h
   SRCS history.cc ip_countries.cc options.cc active_rules.cc service.cc subject_keys.cc

@@ -1,9 +1,9 @@
-bookstore_library(NAME inventory_core LAYER 3
+bookstore_library(NAME inventory_core
   HDRS calls.h participant.h stock.h
   SRCS calls.cc participant.cc stock.cc
   DEPS base causality participant_core)
 
-bookstore_library(NAME inventory LAYER 4
+bookstore_library(NAME inventory
   HDRS service.h store.h
   SRCS service.cc store.cc
   DEPS base causality contracts crash ids inventory_core participant participant_core postgres rpc telemetry)

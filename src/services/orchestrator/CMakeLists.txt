@@ -4,7 +4,7 @@ file(READ schemas.json BOOKSTORE_SCHEMAS)
 string(REPLACE [[@PROJECT_VERSION@]] "${PROJECT_VERSION}" BOOKSTORE_SCHEMAS "${BOOKSTORE_SCHEMAS}")
 configure_file(gateway/schemas.cc.in schemas.cc @ONLY)
 
-bookstore_library(NAME orchestrator LAYER 7
+bookstore_library(NAME orchestrator
   HDRS backends.h options.h payment_options.h static_files.h
        admin_api/breaker_routes.h admin_api/diagnostics_routes.h admin_api/fault_routes.h admin_api/fraud_formats.h
        admin_api/fraud_routes.h admin_api/status_stream.h

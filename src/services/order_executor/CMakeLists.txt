@@ -1,7 +1,7 @@
 # The deterministic core: state machine, coordinator, replication and storage on the Disk interface.
 # It makes no system calls for I/O, so the simulator and the TSan tests can run it. The POSIX
 # implementation of Disk is a separate target.
-bookstore_library(NAME order_executor_core LAYER 2 PROFILE cpu_bound
+bookstore_library(NAME order_executor_core PROFILE cpu_bound
   HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h
        coordinator/order_clocks.h
        state_machine/dispatch_queue.h state_machine/order_state_machine.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
@@ -16,19 +16,19 @@ bookstore_library(NAME order_executor_core LAYER 2 PROFILE cpu_bound
   DEPS base causality crash ids money orders_core raft
   EXTERNAL absl)
 
-bookstore_library(NAME order_executor_disk LAYER 3
+bookstore_library(NAME order_executor_disk
   HDRS storage/posix_disk.h SRCS storage/posix_disk.cc DEPS order_executor_core)
 
 # Member, the node thread and its task queue. Independent of gRPC and PostgreSQL, so that it can run under
 # TSan.
-bookstore_library(NAME order_executor_node LAYER 3
+bookstore_library(NAME order_executor_node
   HDRS server/task_queue.h server/recent_durations.h server/node.h transport/transport.h
        member/first_state.h member/identity.h member/join.h member/log_comparison.h member/member.h
   SRCS member/first_state.cc member/identity.cc member/log_comparison.cc member/member.cc member/member_database.cc
        server/node.cc server/node_status.cc
   DEPS base causality cluster_record_core order_executor_core EXTERNAL absl threads)
 
-bookstore_library(NAME order_executor LAYER 4
+bookstore_library(NAME order_executor
   HDRS server/event_log.h metrics.h options.h server/projector.h coordinator/rpc_participants.h transport/grpc_transport.h server/service.h server/status_log.h
   SRCS server/event_log.cc metrics.cc options.cc server/projector.cc coordinator/rpc_participants.cc
        transport/grpc_transport.cc server/service.cc server/status_log.cc

@@ -1,5 +1,5 @@
 # The payment state machine, the provider protocol and the sandbox's card rules. No I/O.
-bookstore_library(NAME payment_core LAYER 3
+bookstore_library(NAME payment_core
   HDRS calls.h change_permit.h participant.h provider.h sandbox_rules.h
        intents/intent_calls.h intents/intent_operations.h intents/intent_steps.h
        refunds/refund_ledger.h refunds/refund_provider.h refunds/refund_steps.h
@@ -11,7 +11,7 @@ bookstore_library(NAME payment_core LAYER 3
   DEPS base causality crash money participant_core selling_core validation
   EXTERNAL absl)
 
-bookstore_library(NAME payment LAYER 4
+bookstore_library(NAME payment
   HDRS drill_guard.h ledger_check.h payments.h provider_calls.h rows.h sandbox.h sandbox_faults.h service.h
        vault.h
        intents/authoriser.h intents/daily_comparison.h intents/intent_settlements.h intents/intent_sweeper.h

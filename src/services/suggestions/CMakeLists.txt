@@ -1,19 +1,19 @@
 # suggestions_core holds the pure ranking code. suggestions adds the PostgreSQL stores, the
 # background workers that update them, and the gRPC service.
-bookstore_library(NAME suggestions_core LAYER 2 PROFILE cpu_bound
+bookstore_library(NAME suggestions_core PROFILE cpu_bound
   HDRS book.h vectors/book_text.h ranking/co_purchase.h ranking/demand.h ranking/diversity.h ranking/overlap.h ranking/features.h ranking/ranking.h ranking/weights.h ranking/reason.h ranking/series.h ranking/audience.h ranking/similar.h
   SRCS vectors/book_text.cc ranking/co_purchase.cc ranking/demand.cc ranking/diversity.cc ranking/overlap.cc ranking/features.cc ranking/ranking.cc ranking/weights.cc ranking/reason.cc ranking/series.cc ranking/audience.cc ranking/similar.cc
   DEPS base catalogue_core catalogue_work json
   EXTERNAL absl)
 
 # Offline replay of a purchase history, for `suggestions fit` and `bench recommend`.
-bookstore_library(NAME suggestions_training_core LAYER 3 PROFILE cpu_bound
+bookstore_library(NAME suggestions_training_core PROFILE cpu_bound
   HDRS training/history.h training/history_file.h training/replay.h training/softmax_fit.h training/study.h
   SRCS training/history.cc training/history_file.cc training/replay.cc training/softmax_fit.cc training/study.cc
   DEPS base ids learning suggestions_core
   EXTERNAL absl)
 
-bookstore_library(NAME suggestions LAYER 4
+bookstore_library(NAME suggestions
   HDRS vectors/index_settings.h vectors/indexer.h vectors/model_settings.h vectors/models.h purchases/purchase_follower.h purchases/purchase_store.h recommender.h weight_store.h search_service.h vectors/integrity_check.h service.h vectors/store.h vectors/vector_index.h vectors/vector_loader.h vectors/vector_search.h vectors/vector_text.h
   SRCS vectors/indexer.cc vectors/model_settings.cc vectors/models.cc purchases/purchase_follower.cc purchases/purchase_store.cc recommender.cc weight_store.cc search_service.cc vectors/integrity_check.cc service.cc vectors/store.cc vectors/vector_index.cc vectors/vector_loader.cc vectors/vector_search.cc vectors/vector_text.cc
   DEPS base catalogue catalogue_core checkers contracts embedding ids json postgres rpc suggestions_core telemetry

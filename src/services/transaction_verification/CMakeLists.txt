@@ -1,4 +1,4 @@
-bookstore_library(NAME transaction_verification LAYER 4
+bookstore_library(NAME transaction_verification
   HDRS service.h
   SRCS service.cc
   DEPS base checkers contracts rpc telemetry validation)

@@ -1,4 +1,4 @@
-bookstore_library(NAME checkout_core LAYER 2
+bookstore_library(NAME checkout_core
   HDRS api/cart_json.h api/response.h api/field_reader.h api/card_number.h cleanup/protocol.h submission/clock_jump_guard.h validation/step_graph.h pricing.h api/request.h stock/demand.h
   SRCS api/cart_json.cc api/response.cc api/field_reader.cc api/card_number.cc cleanup/protocol.cc validation/step_graph.cc pricing.cc
        api/request.cc stock/demand.cc
@@ -9,7 +9,7 @@ bookstore_test(NAME checkout_core_test LABELS fast pure DEPS checkout_core EXTER
   SRCS api/response_test.cc api/card_number_test.cc cleanup/protocol_test.cc submission/clock_jump_guard_test.cc validation/step_graph_scenario_test.cc
        validation/step_graph_test.cc pricing_test.cc api/request_test.cc stock/demand_test.cc)
 
-bookstore_library(NAME checkout LAYER 4
+bookstore_library(NAME checkout
   HDRS checkout.h quote.h validation/step_runner.h cleanup/worker.h validation/client_address.h validation/decline_reports.h idempotency/status_by_key.h idempotency/hmac_keys.h idempotency/key_and_price_lookup.h outcome.h cleanup/trigger.h submission/review.h
        runner.h context.h counters.h validation/step_messages.h submission/submit.h api/suggestion_json.h
        payment/card_facts.h payment/payment_worker.h payment/register_method.h stock/queue.h

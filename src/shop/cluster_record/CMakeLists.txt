@@ -1,8 +1,8 @@
-bookstore_library(NAME cluster_record_core LAYER 2
+bookstore_library(NAME cluster_record_core
   HDRS cluster_record.h SRCS cluster_record.cc
   DEPS base money orders_core EXTERNAL absl)
 
-bookstore_library(NAME cluster_record LAYER 3
+bookstore_library(NAME cluster_record
   HDRS cluster_store.h SRCS cluster_store.cc
   DEPS base cluster_record_core orders_core postgres EXTERNAL absl)
 

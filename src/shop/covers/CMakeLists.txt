@@ -1,12 +1,12 @@
 # covers_core (no I/O): image header parsing and the public address check.
 # covers: downloads cover images and stores them in PostgreSQL.
-bookstore_library(NAME covers_core LAYER 1
+bookstore_library(NAME covers_core
   HDRS image_info.h public_address.h
   SRCS image_info.cc public_address.cc
   DEPS base
   EXTERNAL absl)
 
-bookstore_library(NAME covers LAYER 4
+bookstore_library(NAME covers
   HDRS fetcher.h store.h
   SRCS fetcher.cc store.cc
   DEPS base catalogue covers_core crypto http_user_agent postgres telemetry

@@ -8,14 +8,14 @@ foreach(file ${template_files})
 endforeach()
 configure_file(default_files.cc.in default_files.cc @ONLY)
 
-bookstore_library(NAME documents_core LAYER 3
+bookstore_library(NAME documents_core
   HDRS example.h documents.h templates.h variables.h
   SRCS example.cc documents.cc templates.cc variables.cc
        "${CMAKE_CURRENT_BINARY_DIR}/default_files.cc"
   DEPS base checkout_core fulfilment_core i18n json money orders_core selling_core
   EXTERNAL absl mustache)
 
-bookstore_library(NAME documents LAYER 5
+bookstore_library(NAME documents
   HDRS packing_store.h sales_export.h
   SRCS packing_store.cc sales_export.cc
   DEPS base catalogue_tables documents_core fulfilment fulfilment_core i18n ids money orders postgres

@@ -1,10 +1,10 @@
-bookstore_library(NAME fulfilment_core LAYER 2
+bookstore_library(NAME fulfilment_core
   HDRS plan.h record.h record_json.h
   SRCS record.cc plan.cc record_json.cc
   DEPS base ids json money orders_core selling_core validation
   EXTERNAL absl)
 
-bookstore_library(NAME fulfilment LAYER 4
+bookstore_library(NAME fulfilment
   HDRS refund_sync.h rows.h store.h
   SRCS read.cc refund_sync.cc store.cc
   DEPS base crash fulfilment_core json orders postgres

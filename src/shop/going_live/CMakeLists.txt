@@ -1,4 +1,4 @@
-bookstore_library(NAME going_live LAYER 4
+bookstore_library(NAME going_live
   HDRS going_live.h
   SRCS going_live.cc
   DEPS base catalogue catalogue_tables postgres

@@ -1,11 +1,11 @@
-bookstore_library(NAME orders_core LAYER 1
+bookstore_library(NAME orders_core
   HDRS cards/card_budget.h key_decision.h order.h state.h
        payment/payment_decision.h
   SRCS cards/card_budget.cc key_decision.cc order.cc state.cc
        payment/payment_decision.cc
   DEPS base ids money)
 
-bookstore_library(NAME orders LAYER 3
+bookstore_library(NAME orders
   HDRS cards/card_attempts.h cleanup_rows.h customer_orders.h history.h operator_view.h personal_data.h rows.h store.h
        payment/awaiting_orders.h
   SRCS payment/awaiting_orders.cc
@@ -14,7 +14,7 @@ bookstore_library(NAME orders LAYER 3
   DEPS base causality crash crypto ids json keys money orders_core postgres telemetry
   EXTERNAL threads zlib)
 
-bookstore_library(NAME forced_breakers LAYER 3
+bookstore_library(NAME forced_breakers
   HDRS forced_breakers.h SRCS forced_breakers.cc
   DEPS base failure_policy failure_policy_file postgres resilience telemetry
   EXTERNAL absl threads)

@@ -1,12 +1,12 @@
 # outbox_core (no I/O): MIME, webhook signatures and the retry policy.
 # outbox: the change feed, the message queue in PostgreSQL, and its delivery.
-bookstore_library(NAME outbox_core LAYER 3
+bookstore_library(NAME outbox_core
   HDRS message.h mime.h webhook.h
   SRCS mime.cc message.cc webhook.cc
-  DEPS base covers_core crypto http_user_agent ids keys
+  DEPS base covers_core crypto http_core ids keys
   EXTERNAL absl)
 
-bookstore_library(NAME outbox LAYER 4
+bookstore_library(NAME outbox
   HDRS change_feed.h queue.h relay.h rows.h store.h transport.h
   SRCS change_feed.cc queue.cc relay.cc store.cc transport.cc
   DEPS base crash crypto http_user_agent ids keys outbox_core postgres telemetry

@@ -1,5 +1,5 @@
 # The settings as values, prices and voucher rules. No I/O.
-bookstore_library(NAME selling_core LAYER 1
+bookstore_library(NAME selling_core
   HDRS payment_provider.h
        pricing/cart.h
        settings/settings.h
@@ -17,7 +17,7 @@ bookstore_test(NAME selling_core_test LABELS fast pure DEPS money selling_core E
        settings/settings_test.cc
        vouchers/voucher_test.cc)
 
-bookstore_library(NAME vouchers LAYER 3
+bookstore_library(NAME vouchers
   HDRS vouchers/voucher_attempts.h vouchers/voucher_store.h
   SRCS vouchers/voucher_attempts.cc vouchers/voucher_store.cc
   DEPS base crypto postgres resilience selling_core telemetry

@@ -37,7 +37,7 @@ foreach(library IN ITEMS raft order_executor_core order_executor_node inventory_
 endforeach()
 add_executable(raft_sim_mutants EXCLUDE_FROM_ALL "${copies}/cases.cc" main.cc ${sources})
 # The mutated headers take precedence over the originals.
-list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${copies}/src/" OUTPUT_VARIABLE copied_roots)
+list(TRANSFORM BOOKSTORE_GROUP_ORDER PREPEND "${copies}/" OUTPUT_VARIABLE copied_roots)
 target_include_directories(raft_sim_mutants PRIVATE ${copied_roots} "${CMAKE_SOURCE_DIR}"
   ${BOOKSTORE_INCLUDE_ROOTS})
 target_link_libraries(raft_sim_mutants PRIVATE base causality cluster_record_core orders_core participant_core

@@ -1,5 +1,5 @@
 # The HTTP routes and the workers of paid orders.
-bookstore_library(NAME fulfilment_routes LAYER 7
+bookstore_library(NAME fulfilment_routes
   HDRS mail.h outbox_routes.h refund_worker.h routes.h
   SRCS fulfilment_routes.cc mail.cc outbox_routes.cc packing_routes.cc paid_order_routes.cc refund_worker.cc
        sales_summary_route.cc sandbox_route.cc

@@ -1,10 +1,10 @@
 # The HTTP routes of checkouts and orders.
 
 # A separate library, so that a fuzz target can link it.
-bookstore_library(NAME stripe_event LAYER 4 HDRS stripe_event.h SRCS stripe_event.cc
+bookstore_library(NAME stripe_event HDRS stripe_event.h SRCS stripe_event.cc
   DEPS base crypto ids json EXTERNAL absl)
 
-bookstore_library(NAME order_routes LAYER 6
+bookstore_library(NAME order_routes
   HDRS checkout_stats.h fraud_labels.h order_json.h order_request.h retention_worker.h routes.h stripe_webhook.h
        settings_watch.h shop_routes.h subscriptions.h timeline_routes.h voucher_routes.h
   SRCS checkout_routes.cc checkout_stats.cc customer_routes.cc fraud_labels.cc order_json.cc order_request.cc

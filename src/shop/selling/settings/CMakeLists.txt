@@ -10,7 +10,7 @@ foreach(file "${CMAKE_SOURCE_DIR}/data/shop.example.toml" ${legal_pages})
 endforeach()
 configure_file(example_files.cc.in example_files.cc @ONLY)
 
-bookstore_library(NAME selling_settings LAYER 3
+bookstore_library(NAME selling_settings
   HDRS field.h settings_file.h
   SRCS field.cc settings_file.cc "${CMAKE_CURRENT_BINARY_DIR}/example_files.cc"
   DEPS base catalogue_core covers_core i18n markup money selling_core validation

@@ -4,14 +4,17 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "base/enum_names.h"
 #include "ids/ids.h"
 
 namespace bookstore::participant {
 namespace {
 
 constexpr std::array<std::string_view, 3> kPhaseNames = {"Prepare", "Commit", "Abort"};
+static_assert(base::names_match<Phase>(kPhaseNames));
 constexpr std::array<std::string_view, kResultCodes.size()> kResultCodeNames = {
     "prepared", "voted_no", "committed", "aborted", "stale_fence", "protocol_violation", "pending"};
+static_assert(base::names_match<ResultCode>(kResultCodeNames));
 
 }  // namespace
 

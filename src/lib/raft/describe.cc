@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "base/enum_names.h"
 #include "raft/membership/configuration.h"
 
 namespace bookstore::raft {
@@ -30,6 +31,7 @@ constexpr std::array<const char*, kMessageTypes> kNames = {"MsgProp",
                                                            "MsgStorageApplyResp",
                                                            "MsgRepair",
                                                            "MsgRepairResp"};
+static_assert(std::size(kNames) == base::enumerator_count<MessageType>());
 
 void describe_to(std::string* out, const std::string& indent, const Message& message) {
   absl::StrAppend(out, indent, name_of(message.from), "->", name_of(message.to), " ",

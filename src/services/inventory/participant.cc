@@ -3,12 +3,14 @@
 #include <array>
 
 #include "base/check.h"
+#include "base/enum_names.h"
 
 namespace bookstore::inventory {
 namespace {
 
 constexpr std::array<std::string_view, 5> kStateNames = {"none", "prepared", "voted_no",
                                                          "committed", "aborted"};
+static_assert(base::names_match<State>(kStateNames));
 
 Decision prepare(State state, std::string_view shortage) {
   switch (state) {

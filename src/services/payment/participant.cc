@@ -3,6 +3,7 @@
 #include <array>
 
 #include "base/check.h"
+#include "base/enum_names.h"
 
 namespace bookstore::payment {
 namespace {
@@ -10,8 +11,10 @@ namespace {
 constexpr std::array<std::string_view, 9> kStateNames = {
     "none",      "preparing",        "prepared", "voted_no", "committing",
     "committed", "capture_declined", "aborting", "aborted"};
+static_assert(base::names_match<State>(kStateNames));
 constexpr std::array<std::string_view, 6> kOutcomeNames = {"unknown", "approved",   "declined",
                                                            "closed",  "not_needed", "differs"};
+static_assert(base::names_match<Outcome>(kOutcomeNames, {Outcome::kAmountMismatch}));
 
 template <class Enum, size_t N>
 std::optional<Enum> find_name(const std::array<std::string_view, N>& names, std::string_view name) {

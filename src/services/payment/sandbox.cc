@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "base/enum_names.h"
 #include "base/status.h"
 #include "crash/crash_point.h"
 #include "ids/ids.h"
@@ -29,7 +30,9 @@ namespace {
 constexpr auto kIntentStatusNames = std::to_array<std::string_view>(
     {"requires_payment_method", "requires_confirmation", "requires_action", "processing",
      "requires_capture", "succeeded", "canceled"});
+static_assert(base::names_match<IntentStatus>(kIntentStatusNames));
 constexpr auto kHttpCodes = std::to_array<int64_t>({200, 402, 400, 500});
+static_assert(std::size(kHttpCodes) == base::enumerator_count<IntentResponse::Kind>());
 
 constexpr postgres::Statement kReadIntent{
     "SELECT id, status, currency, amount_minor, received_minor, refunded_minor,"

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/enum_names.h"
 #include "base/status.h"
 #include "postgres/decode.h"
 
@@ -18,6 +19,7 @@ using postgres::Statement;
 constexpr std::array<std::string_view, 9> kKinds = {"lost_before", "lost_after",   "late",
                                                     "slow",        "twice",        "silent",
                                                     "refused",     "other_amount", "excess"};
+static_assert(std::size(kKinds) == base::enumerator_count<FaultKind>());
 
 constexpr Statement kArm{
     "INSERT INTO sandbox.fault (authorisation, step, kind, calls, delay_ms) "

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "base/concurrency/worker_pool.h"
+#include "base/enum_names.h"
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "crypto/secret.h"
@@ -107,6 +108,7 @@ wire::AuthoriseReply to_reply(const Authorisation& authorisation) {
       wire::AUTHORISATION_STATUS_PENDING, wire::AUTHORISATION_STATUS_ACTION_REQUIRED,
       wire::AUTHORISATION_STATUS_AUTHORISED, wire::AUTHORISATION_STATUS_DECLINED,
       wire::AUTHORISATION_STATUS_UNAVAILABLE};
+  static_assert(std::size(kStatuses) == base::enumerator_count<AuthorisationStatus>());
   wire::AuthoriseReply reply;
   reply.set_status(kStatuses[static_cast<size_t>(authorisation.status)]);
   reply.set_decline_code(authorisation.decline_code);

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/enum_names.h"
 #include "catalogue/book.h"
 #include "catalogue/import/book_row.h"
 
@@ -57,10 +58,10 @@ inline constexpr auto kNames<Field> = std::to_array<std::string_view>({"isbn13",
                                                                        "staff_pick",
                                                                        "embargo_date"});
 
-static_assert(kNames<Role>.size() == static_cast<size_t>(Role::kOther) + 1);
-static_assert(kNames<Binding>.size() == static_cast<size_t>(Binding::kOther) + 1);
-static_assert(kNames<Availability>.size() == static_cast<size_t>(Availability::kOutOfPrint) + 1);
-static_assert(kNames<Condition>.size() == static_cast<size_t>(Condition::kUsed) + 1);
+static_assert(base::names_match<Role>(kNames<Role>));
+static_assert(base::names_match<Binding>(kNames<Binding>, {Binding::kUnknown}));
+static_assert(base::names_match<Availability>(kNames<Availability>, {Availability::kUnknown}));
+static_assert(base::names_match<Condition>(kNames<Condition>));
 static_assert(kNames<Field>.size() == static_cast<size_t>(Field::kEmbargoDate) + 1);
 
 // Returns the name of `value`, e.g. "like_new" for Condition::kLikeNew.

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "base/check.h"
+#include "base/enum_names.h"
 #include "base/file.h"
 #include "base/status.h"
 #include "postgres/decode.h"
@@ -23,6 +24,7 @@ using postgres::Row;
 using postgres::Statement;
 
 constexpr std::string_view kPhaseNames[] = {"none", "pending", "forming", "active"};
+static_assert(base::names_match<Phase>(kPhaseNames));
 
 // A replaced cluster that is cut off from the database may continue for a while. These gaps keep
 // its terms and indexes below those of its successor.

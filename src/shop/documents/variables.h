@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/enum_names.h"
 #include "documents/documents.h"
 #include "documents/templates.h"
 #include "json/json.h"
@@ -49,6 +50,7 @@ std::string percent_digits(int32_t millipercent);
 inline constexpr auto kMailKindNames =
     std::to_array<std::string_view>({"confirmation", "not_completed", "cancellation", "shipment",
                                      "refund", "withdrawal", "order_link", "owner"});
+static_assert(base::names_match<MailKind>(kMailKindNames));
 
 // Builds the variables of each document in one language. Inside a section, an absent value is empty
 // rather than missing, because Mustache would look a missing name up in the enclosing section.

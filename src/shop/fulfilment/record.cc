@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/backoff.h"
+#include "base/enum_names.h"
 
 namespace bookstore::fulfilment {
 namespace {
@@ -101,17 +102,20 @@ void deduct_lost_disputes(const Record& record, Balance& balance) {
 
 std::string_view to_text(Status status) {
   constexpr std::string_view kNames[] = {"unshipped", "partly_shipped", "shipped", "canceled"};
+  static_assert(base::names_match<Status>(kNames));
   return kNames[static_cast<size_t>(status)];
 }
 
 std::string_view to_text(RefundStatus status) {
   constexpr std::string_view kNames[] = {"requested", "unknown", "pending",
                                          "succeeded", "failed",  "paid_outside"};
+  static_assert(base::names_match<RefundStatus>(kNames));
   return kNames[static_cast<size_t>(status)];
 }
 
 std::string_view to_text(DisputeStatus status) {
   constexpr std::string_view kNames[] = {"open", "inquiry", "won", "lost"};
+  static_assert(base::names_match<DisputeStatus>(kNames));
   return kNames[static_cast<size_t>(status)];
 }
 

@@ -1,11 +1,13 @@
 #include "orders/order.h"
 
 #include "base/check.h"
+#include "base/enum_names.h"
 
 namespace bookstore::orders {
 namespace {
 
 constexpr std::array<std::string_view, 3> kShippingTexts = {"express", "standard", "economy"};
+static_assert(base::names_match<ShippingClass>(kShippingTexts));
 
 }  // namespace
 

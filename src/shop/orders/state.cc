@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/enum_names.h"
 
 namespace bookstore::orders {
 namespace {
@@ -22,6 +23,7 @@ constexpr std::string_view kTexts[kStateCount] = {
     "received",  "rejected", "in_review",       "submitting", "accepted",         "executing",
     "completed", "failed",   "needs_attention", "canceled",   "awaiting_payment",
 };
+static_assert(base::names_match<State>(kTexts));
 
 constexpr size_t index_of(State state) {
   return static_cast<size_t>(state);

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <array>
 
+#include "base/enum_names.h"
+
 namespace bookstore::selling {
 namespace {
 
 constexpr auto kPaymentProviderNames =
     std::to_array<std::string_view>({"sandbox", "stripe_test", "stripe_live"});
+static_assert(base::names_match<PaymentProvider>(kPaymentProviderNames));
 
 struct StripeCurrency {
   std::string_view code;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "base/bytes.h"
 #include "base/check.h"
+#include "base/enum_names.h"
 
 namespace bookstore::raft {
 
@@ -67,6 +68,7 @@ namespace {
 
 constexpr uint8_t kChangeVersion = 1;
 constexpr std::string_view kKindSymbols = "vrul";  // Indexed by ConfChangeKind.
+static_assert(std::size(kKindSymbols) == base::enumerator_count<ConfChangeKind>());
 
 }  // namespace
 

@@ -4,6 +4,7 @@
 #include <csignal>
 
 #include "absl/strings/str_cat.h"
+#include "base/enum_names.h"
 #include "base/status.h"
 
 namespace bookstore::platform {
@@ -19,6 +20,7 @@ constexpr std::pair<Fault, std::string_view> kNames[] = {{Fault::kKill, "kill"},
                                                          {Fault::kFreeze, "freeze"},
                                                          {Fault::kCutOff, "cut_off"},
                                                          {Fault::kSlow, "slow"}};
+static_assert(std::size(kNames) == base::enumerator_count<Fault>());
 
 // PostgreSQL cannot be partitioned, because services reach it through a Unix socket.
 std::vector<Fault> supported_faults_for(const std::string& process) {

@@ -2,12 +2,14 @@
 
 #include <array>
 
+#include "base/enum_names.h"
 #include "payment/calls.h"
 
 namespace bookstore::payment {
 
 ProviderOperation operation_of(const ProviderRefund& refund, const PaymentReference& payment) {
   constexpr std::array kRefundOutcomes = {"open", "approved", "declined"};
+  static_assert(std::size(kRefundOutcomes) == base::enumerator_count<ProviderRefundStatus>());
   return {.key = step_key(payment.order_id, kRefundKind) + ":" + refund.id,
           .kind = std::string(kRefundKind),
           .outcome = kRefundOutcomes[static_cast<size_t>(refund.status)],
@@ -21,6 +23,7 @@ ProviderOperation operation_of(const ProviderRefund& refund, const PaymentRefere
 
 std::string_view name_of(DisputeStatus status) {
   constexpr std::array kDisputeNames = {"open", "inquiry", "won", "lost"};
+  static_assert(base::names_match<DisputeStatus>(kDisputeNames));
   return kDisputeNames[static_cast<size_t>(status)];
 }
 

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/check.h"
+#include "base/enum_names.h"
 #include "base/status.h"
 #include "crash/crash_point.h"
 #include "ids/ids.h"
@@ -24,6 +25,7 @@ constexpr base::DurationMs kRefundWriteReserveMs = 300;
 // In the order of AttemptStatus.
 constexpr auto kAttemptStatusNames =
     std::to_array<std::string_view>({"requested", "unknown", "pending", "succeeded", "failed"});
+static_assert(base::names_match<AttemptStatus>(kAttemptStatusNames));
 
 constexpr postgres::Statement kReadCommittedPayment{
     "SELECT provider, coalesce(intent_id, '') AS intent_id,"

@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
+#include "base/enum_names.h"
 #include "base/status.h"
 #include "ids/ids.h"
 #include "json/json.h"
@@ -19,6 +20,7 @@ namespace {
 constexpr auto kStatusNames = std::to_array<std::string_view>(
     {"requires_payment_method", "requires_confirmation", "requires_action", "processing",
      "requires_capture", "succeeded", "canceled"});
+static_assert(base::names_match<IntentStatus>(kStatusNames));
 
 // The brands that Stripe and validation/card.h both know, by the same name.
 constexpr auto kKnownBrands = std::to_array<std::string_view>(

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/enum_names.h"
+
 // The column names and trade words of other programs, as layouts.json lists them. README.md
 // describes that file. All functions are thread-safe.
 namespace bookstore::catalogue::tables {
@@ -102,7 +104,10 @@ inline constexpr auto kColumnNames = std::to_array<std::string_view>({
     "publication", "product_type", "handle", "parent", "variant", "attribute_name",
     "attribute_value", "option_value", "ignore"});
 // clang-format on
-static_assert(kColumnNames.size() == static_cast<size_t>(Column::kIgnore) + 1);
+static_assert(base::names_match<Column>(kColumnNames,
+                                        {Column::kGivenName, Column::kFamilyName, Column::kCover,
+                                         Column::kAvailability, Column::kSold, Column::kShipped,
+                                         Column::kType}));
 
 inline std::string column_name(Column column) {
   return std::string(kColumnNames[static_cast<size_t>(column)]);

@@ -73,7 +73,7 @@ bookstore_external(sentencepiece "embedding"                         ${CMAKE_DL_
 bookstore_external(cli11       "process;cli"                         CLI11::CLI11)
 bookstore_external(toml        "platform;settings"                   tomlplusplus::tomlplusplus)
 bookstore_external(jemalloc    "process"                             ${JEMALLOC_LIBRARY})
-# Header-only. base uses Describe, http uses Beast, and json uses Boost.JSON, which is compiled in
+# Header-only. base uses Describe and PFR, http uses Beast, and json uses Boost.JSON, which is compiled in
 # json/json.cc.
 bookstore_external(boost       "base;http;json"                      )
 bookstore_external(curl        "http"                                CURL::libcurl)

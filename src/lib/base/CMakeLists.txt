@@ -1,5 +1,5 @@
 bookstore_library(NAME base PROFILE cpu_bound
-  HDRS backoff.h bytes.h check.h clock.h csv.h deadline.h describe.h enum_names.h expiring_map.h file.h installation.h ip_address.h concurrency/mailbox.h concurrency/periodic_task.h progress.h random.h status.h health_issue.h text/clean_text.h text/fold.h text/grapheme.h text/utf8.h concurrency/batch_writer.h concurrency/lease_worker.h concurrency/worker_pool.h
+  HDRS backoff.h bytes.h check.h clock.h csv.h deadline.h describe.h enum_names.h expiring_map.h file.h installation.h ip_address.h member_count.h concurrency/mailbox.h concurrency/periodic_task.h progress.h random.h status.h health_issue.h text/clean_text.h text/fold.h text/grapheme.h text/utf8.h concurrency/batch_writer.h concurrency/lease_worker.h concurrency/worker_pool.h
   SRCS bytes.cc check.cc clock.cc csv.cc file.cc installation.cc ip_address.cc concurrency/periodic_task.cc random.cc status.cc text/clean_text.cc text/fold.cc text/grapheme.cc text/utf8.cc concurrency/lease_worker.cc concurrency/worker_pool.cc
   EXTERNAL absl boost utf8proc xxhash threads)
 # With a -D option instead of this header, the crash-points build could not reuse the release build's

@@ -9,7 +9,7 @@
 
 #include "base/enum_names.h"
 #include "catalogue/book.h"
-#include "catalogue/import/book_row.h"
+#include "catalogue/book_fields.h"
 
 // The names of the enumerations of a book in the database, the HTTP API and exported files.
 namespace bookstore::catalogue {
@@ -31,38 +31,19 @@ template <>
 inline constexpr auto kNames<Condition> = std::to_array<std::string_view>(
     {"new", "like_new", "very_good", "good", "acceptable", "poor", "used"});
 template <>
-inline constexpr auto kNames<Field> = std::to_array<std::string_view>({"isbn13",
-                                                                       "title",
-                                                                       "subtitle",
-                                                                       "authors",
-                                                                       "contributors",
-                                                                       "publisher",
-                                                                       "binding",
-                                                                       "series",
-                                                                       "volume",
-                                                                       "other_titles",
-                                                                       "year",
-                                                                       "publication_date",
-                                                                       "language",
-                                                                       "subjects",
-                                                                       "description",
-                                                                       "price",
-                                                                       "supplier_availability",
-                                                                       "condition",
-                                                                       "condition_note",
-                                                                       "barcodes",
-                                                                       "edition",
-                                                                       "page_count",
-                                                                       "shelf_location",
-                                                                       "sales_rank",
-                                                                       "staff_pick",
-                                                                       "embargo_date"});
+inline constexpr auto kNames<Field> = [] {
+  std::array<std::string_view, base::enumerator_count<Field>()> names = {};
+  for_each_book_field(
+      [&](Field field, std::string_view name, auto) { names[static_cast<size_t>(field)] = name; });
+  return names;
+}();
 
 static_assert(base::names_match<Role>(kNames<Role>));
 static_assert(base::names_match<Binding>(kNames<Binding>, {Binding::kUnknown}));
 static_assert(base::names_match<Availability>(kNames<Availability>, {Availability::kUnknown}));
 static_assert(base::names_match<Condition>(kNames<Condition>));
-static_assert(kNames<Field>.size() == static_cast<size_t>(Field::kEmbargoDate) + 1);
+static_assert(base::names_match<Field>(kNames<Field>, {Field::kAvailability}),
+              "list every Field with its name in for_each_book_field()");
 
 // Returns the name of `value`, e.g. "like_new" for Condition::kLikeNew.
 template <class Enum>

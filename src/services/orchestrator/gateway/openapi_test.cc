@@ -302,6 +302,14 @@ TEST(OpenApi, BookEnumerationsMatchSchemas) {
   expect("SupplierAvailability", catalogue::kNames<catalogue::Availability>);
 }
 
+// The console's editor is checked against this schema, and PUT clears what the editor omits.
+TEST(OpenApi, BookRecordHasEveryField) {
+  const auto& names = catalogue::kNames<catalogue::Field>;
+  std::set<std::string> fields(names.begin(), names.end());
+  fields.erase("volume");  // A member of `series`.
+  EXPECT_THAT(keys(schema("BookRecord").at("properties")), IsSupersetOf(fields));
+}
+
 TEST(OpenApi, BookAndSuggestionMatchSchemas) {
   catalogue::Book book;
   book.isbn13 = "9780000000002";

@@ -295,6 +295,13 @@ TEST_F(CatalogueFiles, ExportImportedIntoEmptyCatalogueGivesEqualBooks) {
           if (!validate(row).refusal) rows.push_back(std::move(row));
         }
         RC_ASSERT(rows.size() > 20u);
+        for_each_book_field([&](Field, std::string_view name, auto member) {
+          const auto is_set = [&](const BookRow& row) {
+            return row.book.*member != Book().*member;
+          };
+          if (std::ranges::none_of(rows, is_set))
+            RC_FAIL("any_row() must set " + std::string(name));
+        });
         RC_ASSERT(import_books(rows, {}, database().pool(), database().deadline())->complete());
         const std::string file = exported();
         clear();

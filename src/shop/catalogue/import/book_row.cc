@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "base/member_count.h"
 #include "catalogue/book_names.h"
 
 namespace bookstore::catalogue {
@@ -76,36 +77,26 @@ std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const Books
 
 namespace {
 
-// Calls `visit` with each field and its member of Book, in the order of a report.
-template <class Visit>
-void for_each_book_field(Visit visit) {
-  visit(Field::kPrice, &Book::price);
-  visit(Field::kTitle, &Book::title);
-  visit(Field::kAuthors, &Book::authors);
-  visit(Field::kIsbn13, &Book::isbn13);
-  visit(Field::kYear, &Book::year);
-  visit(Field::kLanguage, &Book::language);
-  visit(Field::kSubjects, &Book::subjects);
-  visit(Field::kSubtitle, &Book::subtitle);
-  visit(Field::kContributors, &Book::contributors);
-  visit(Field::kPublisher, &Book::publisher);
-  visit(Field::kBinding, &Book::binding);
-  visit(Field::kSeries, &Book::series);
-  visit(Field::kVolume, &Book::volume);
-  visit(Field::kOtherTitles, &Book::other_titles);
-  visit(Field::kPublicationDate, &Book::publication_date);
-  visit(Field::kAvailability, &Book::availability);
-  visit(Field::kCondition, &Book::condition);
-  visit(Field::kBarcodes, &Book::barcodes);
-  visit(Field::kEdition, &Book::edition);
-  visit(Field::kPageCount, &Book::page_count);
-  visit(Field::kShelfLocation, &Book::shelf_location);
-  visit(Field::kSalesRank, &Book::sales_rank);
-  visit(Field::kStaffPick, &Book::staff_pick);
-  visit(Field::kEmbargoDate, &Book::embargo_date);
-  visit(Field::kConditionNote, &Book::condition_note);
-  visit(Field::kDescription, &Book::description);
+template <class Member>
+constexpr int visits_of(Member member) {
+  int visits = 0;
+  for_each_book_field([&]<class Other>(Field, std::string_view, Other other) {
+    if constexpr (std::is_same_v<Member, Other>) visits += member == other;
+  });
+  return visits;
 }
+
+constexpr size_t members_visited_once() {
+  size_t count = 0;
+  for_each_book_field(
+      [&](Field, std::string_view, auto member) { count += visits_of(member) == 1; });
+  return count;
+}
+
+// id, initial_stock, cover, protected_fields and on_sale_date.
+constexpr size_t kMembersWithoutField = 5;
+static_assert(members_visited_once() + kMembersWithoutField == base::kMemberCount<Book>,
+              "list each member of Book once in book_fields.h, or else an import erases it");
 
 template <class Value>
 std::string reported_value(const Value& value) {
@@ -135,7 +126,7 @@ void merge_existing(BookRow& row, const Book& existing) {
   const Book empty{.language = "und", .price = {book.price.currency, 0}};
   book.id = existing.id;
   if (row.only_broad_subjects && !existing.subjects.empty()) book.subjects.clear();
-  for_each_book_field([&](Field field, auto member) {
+  for_each_book_field([&](Field field, std::string_view, auto member) {
     // The series and the condition have been merged before these two.
     if (field == Field::kVolume && book.series != existing.series) return;
     if (field == Field::kConditionNote && book.condition != existing.condition) return;
@@ -157,9 +148,8 @@ void protect_edits(BookRow& row, const Book& existing, std::string_view existing
   std::set<std::string> names(book.protected_fields.begin(), book.protected_fields.end());
   names.insert(existing.protected_fields.begin(), existing.protected_fields.end());
   if (!is_used_offer(book) && !is_used_offer(existing)) {
-    for_each_book_field([&](Field field, auto member) {
-      if (book.*member != existing.*member && is_protectable(name_of(field)))
-        names.emplace(name_of(field));
+    for_each_book_field([&](Field, std::string_view name, auto member) {
+      if (book.*member != existing.*member && is_protectable(name)) names.emplace(name);
     });
     if (!row.cover_url.empty() && row.cover_url != existing_cover_url) names.emplace(kCoverField);
   }
@@ -178,8 +168,8 @@ void keep_protected(BookRow& row, const Book& existing) {
     book.series = existing.series;
     book.volume = existing.volume;
   }
-  for_each_book_field([&](Field field, auto member) {
-    if (kept(name_of(field))) book.*member = existing.*member;
+  for_each_book_field([&](Field, std::string_view name, auto member) {
+    if (kept(name)) book.*member = existing.*member;
   });
   if (kept(kCoverField)) row.cover_url.clear();
 }
@@ -191,14 +181,14 @@ std::string missing_required_fields(const BookRow& row) {
 
 std::string describe_changes(const Book& before, const Book& after) {
   std::string text;
-  for_each_book_field([&](Field field, auto member) {
+  for_each_book_field([&](Field field, std::string_view name, auto member) {
     if (before.*member == after.*member) return;
     const auto shown = [&](const Book& book) {
       const std::string value = reported_value(book.*member);
       return value.empty() ? "none" : value;
     };
     const bool is_long = field == Field::kConditionNote || field == Field::kDescription;
-    text.append(text.empty() ? "" : ", ").append(name_of(field));
+    text.append(text.empty() ? "" : ", ").append(name);
     text += is_long ? " changed" : " " + shown(before) + " → " + shown(after);
   });
   if (text.empty() && before.protected_fields != after.protected_fields)

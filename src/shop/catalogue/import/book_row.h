@@ -10,38 +10,9 @@
 #include <vector>
 
 #include "catalogue/book.h"
+#include "catalogue/book_fields.h"
 
 namespace bookstore::catalogue {
-
-// The attributes of a Book that an import or an edit can replace.
-enum class Field {
-  kIsbn13,
-  kTitle,
-  kSubtitle,
-  kAuthors,
-  kContributors,
-  kPublisher,
-  kBinding,
-  kSeries,
-  kVolume,
-  kOtherTitles,
-  kYear,
-  kPublicationDate,
-  kLanguage,
-  kSubjects,
-  kDescription,
-  kPrice,
-  kAvailability,
-  kCondition,
-  kConditionNote,
-  kBarcodes,
-  kEdition,
-  kPageCount,
-  kShelfLocation,
-  kSalesRank,
-  kStaffPick,
-  kEmbargoDate
-};
 
 enum class RowAction {
   kUpsert,

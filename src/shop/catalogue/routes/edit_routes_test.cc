@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "catalogue/book_names.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
@@ -51,6 +52,9 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
     "staff_pick": true, "embargo_date": "2020-03-01",
     "price": {"currency": "EUR", "minor": 700}, "cover_url": "http://127.0.0.1:1/a.png"})")
                           ->as_object();
+  for (const std::string_view name : catalogue::kNames<catalogue::Field>)
+    ASSERT_TRUE(name == "volume" || full.contains(name))
+        << "add " << name << " to the record above";
   const http::Response added = admin("POST", "", full);
   ASSERT_EQ(added.status, 201) << added.body;
   EXPECT_EQ(added.headers.get("Location"), "/admin/v1/books/tides");

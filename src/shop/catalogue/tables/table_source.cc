@@ -404,6 +404,58 @@ std::string exported_price(const money::Money& price) {
   return digits;
 }
 
+std::string exported_contributors(const Book& book) {
+  std::vector<std::string> people;
+  people.reserve(book.contributors.size());
+  for (const Contributor& person : book.contributors)
+    people.push_back(person.name + " (" + std::string(name_of(person.role)) + ")");
+  return exported_list(std::move(people));
+}
+
+std::string exported_number(std::optional<int64_t> number) {
+  return number ? std::to_string(*number) : "";
+}
+
+// Returns the name and the value of each column. The importer recognises a Field by its name.
+std::vector<std::pair<std::string_view, std::string>> exported_columns(const Book& book,
+                                                                       std::optional<int64_t> stock,
+                                                                       std::string_view cover_url) {
+  return {
+      {"id", book.id},
+      {"isbn13", book.isbn13.value_or("")},
+      {"title", book.title},
+      {"subtitle", book.subtitle},
+      {"authors", exported_list(book.authors)},
+      {"contributors", exported_contributors(book)},
+      {"publisher", book.publisher},
+      {"binding", std::string(name_of(book.binding))},
+      {"series", book.series},
+      {"volume", book.volume},
+      {"other_titles", exported_list(book.other_titles)},
+      {"year", exported_number(book.year)},
+      {"publication_date", book.publication_date},
+      {"language", book.language},
+      {"subjects", exported_list(book.subjects)},
+      {"description", book.description},
+      {"price", exported_price(book.price)},
+      {"currency", book.price.currency},
+      {"stock", exported_number(stock)},
+      {"supplier_availability", std::string(name_of(book.availability))},
+      {"condition", std::string(name_of(book.condition))},
+      {"condition_note", book.condition_note},
+      {"barcodes", exported_list(book.barcodes)},
+      {"cover_url", std::string(cover_url)},
+      {"edition", book.edition},
+      {"page_count", exported_number(book.page_count)},
+      {"shelf_location", book.shelf_location},
+      {"sales_rank", exported_number(book.sales_rank)},
+      {"staff_pick", book.staff_pick ? "yes" : ""},
+      {"embargo_date", book.embargo_date},
+      {"protected_fields", exported_list(book.protected_fields)},
+      {"exported_stock", exported_number(stock)},
+  };
+}
+
 }  // namespace
 
 std::string tables::exported_cell(const std::string& value) {
@@ -429,53 +481,16 @@ std::vector<std::string> tables::read_exported_list(std::string_view text) {
 }
 
 std::string export_header() {
-  return "\xEF\xBB\xBF"
-         "id,isbn13,title,subtitle,authors,contributors,publisher,binding,series,volume,"
-         "other_titles,year,publication_date,language,subjects,description,price,currency,stock,"
-         "supplier_availability,condition,condition_note,barcodes,cover_url,edition,page_count,"
-         "shelf_location,sales_rank,staff_pick,embargo_date,protected_fields,exported_stock\r\n";
+  std::vector<std::string> names;
+  for (const auto& [name, value] : exported_columns({}, std::nullopt, "")) names.emplace_back(name);
+  return "\xEF\xBB\xBF" + absl::StrJoin(names, ",") + "\r\n";
 }
 
 std::string export_record(const Book& book, std::optional<int64_t> stock,
                           std::string_view cover_url) {
-  std::vector<std::string> contributors;
-  contributors.reserve(book.contributors.size());
-  for (const Contributor& person : book.contributors)
-    contributors.push_back(person.name + " (" + std::string(name_of(person.role)) + ")");
-  const auto number = [](auto value) { return value ? std::to_string(*value) : ""; };
-  std::vector<std::string> cells = {book.id,
-                                    book.isbn13.value_or(""),
-                                    book.title,
-                                    book.subtitle,
-                                    exported_list(book.authors),
-                                    exported_list(std::move(contributors)),
-                                    book.publisher,
-                                    std::string(name_of(book.binding)),
-                                    book.series,
-                                    book.volume,
-                                    exported_list(book.other_titles),
-                                    number(book.year),
-                                    book.publication_date,
-                                    book.language,
-                                    exported_list(book.subjects),
-                                    book.description,
-                                    exported_price(book.price),
-                                    book.price.currency,
-                                    number(stock),
-                                    std::string(name_of(book.availability)),
-                                    std::string(name_of(book.condition)),
-                                    book.condition_note,
-                                    exported_list(book.barcodes),
-                                    std::string(cover_url),
-                                    book.edition,
-                                    number(book.page_count),
-                                    book.shelf_location,
-                                    number(book.sales_rank),
-                                    book.staff_pick ? "yes" : "",
-                                    book.embargo_date,
-                                    exported_list(book.protected_fields),
-                                    number(stock)};
-  for (std::string& cell : cells) cell = tables::exported_cell(cell);
+  std::vector<std::string> cells;
+  for (const auto& [name, value] : exported_columns(book, stock, cover_url))
+    cells.push_back(tables::exported_cell(value));
   return absl::StrJoin(cells, ",") + "\r\n";
 }
 

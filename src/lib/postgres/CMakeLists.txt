@@ -13,7 +13,7 @@ endforeach()
 configure_file(built_schema_version.cc.in built_schema_version.cc @ONLY)
 
 bookstore_library(NAME postgres
-  HDRS blockers.h combiner.h connect.h connection.h connection_budget.h decode.h error.h failure_counts.h health_probe.h listener.h migrate.h outage_log.h param.h pool.h result.h schema_version.h transaction.h
+  HDRS blockers.h combiner.h connect.h connection.h connection_budget.h decode.h error.h failure_counts.h health_probe.h listener.h migrate.h outage_log.h param.h pool.h result.h schema_version.h transaction.h written_columns.h
   SRCS blockers.cc connect.cc connection.cc connection_budget.cc decode.cc error.cc health_probe.cc listener.cc migrate.cc outage_log.cc param.cc pool.cc result.cc schema_version.cc transaction.cc
        "${CMAKE_CURRENT_BINARY_DIR}/built_schema_version.cc"
   DEPS base crypto telemetry

@@ -5,12 +5,13 @@
 #include <sstream>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
+#include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/status.h"
 #include "catalogue/book_names.h"
 #include "catalogue/work.h"
 #include "postgres/decode.h"
+#include "postgres/written_columns.h"
 
 namespace bookstore::catalogue {
 
@@ -77,104 +78,77 @@ std::string contributor_roles(const Book& book) {
   return postgres::array_text(roles);
 }
 
-// A column that an upsert replaces, with its value for a book in PostgreSQL's text form.
-using Cell = std::optional<std::string>;
-struct WrittenColumn {
-  const char *name, *type;
-  Cell (*value)(const Book&);
-};
-Cell number_cell(std::optional<int32_t> number) {
-  return number ? absl::StrCat(*number) : Cell();
-}
+using postgres::Param;
+
+// An upsert sets the first columns only for a new book. The id is used as $1.
+constexpr size_t kInsertOnlyColumns = 2;
 // clang-format off
-constexpr WrittenColumn kWrittenColumns[] = {
-    {"work_keys", "bigint[]",
-     [](const Book& book) -> Cell { return "{" + absl::StrJoin(work_keys(book), ",") + "}"; }},
-    {"isbn13", "text", [](const Book& book) -> Cell { return book.isbn13; }},
-    {"title", "text", [](const Book& book) -> Cell { return book.title; }},
-    {"authors", "text[]",
-     [](const Book& book) -> Cell { return postgres::array_text(book.authors); }},
-    {"year", "integer", [](const Book& book) { return number_cell(book.year); }},
-    {"language", "text", [](const Book& book) -> Cell { return book.language; }},
-    {"subjects", "text[]",
-     [](const Book& book) -> Cell { return postgres::array_text(book.subjects); }},
-    {"description", "text", [](const Book& book) -> Cell { return book.description; }},
-    {"price_minor", "bigint",
-     [](const Book& book) -> Cell { return std::to_string(book.price.minor); }},
-    {"currency", "text", [](const Book& book) -> Cell { return book.price.currency; }},
-    {"subtitle", "text", [](const Book& book) -> Cell { return book.subtitle; }},
+constexpr postgres::WrittenColumn<Book> kWrittenColumns[] = {
+    {"book_id", "text", [](const Book& book) -> Param { return book.id; }},
+    {"initial_stock", "bigint", [](const Book& book) -> Param { return book.initial_stock; }},
+    {"work_keys", "bigint[]", [](const Book& book) -> Param { return work_keys(book); }},
+    {"isbn13", "text", [](const Book& book) -> Param { return book.isbn13; }},
+    {"title", "text", [](const Book& book) -> Param { return book.title; }},
+    {"authors", "text[]", [](const Book& book) -> Param { return book.authors; }},
+    {"year", "integer", [](const Book& book) -> Param { return book.year; }},
+    {"language", "text", [](const Book& book) -> Param { return book.language; }},
+    {"subjects", "text[]", [](const Book& book) -> Param { return book.subjects; }},
+    {"description", "text", [](const Book& book) -> Param { return book.description; }},
+    {"price_minor", "bigint", [](const Book& book) -> Param { return book.price.minor; }},
+    {"currency", "text", [](const Book& book) -> Param { return book.price.currency; }},
+    {"subtitle", "text", [](const Book& book) -> Param { return book.subtitle; }},
     {"contributor_names", "text[]",
-     [](const Book& book) -> Cell { return contributor_names(book); }},
+     [](const Book& book) -> Param { return contributor_names(book); }},
     {"contributor_roles", "text[]",
-     [](const Book& book) -> Cell { return contributor_roles(book); }},
-    {"publisher", "text", [](const Book& book) -> Cell { return book.publisher; }},
-    {"binding", "text",
-     [](const Book& book) -> Cell { return std::string(name_of(book.binding)); }},
-    {"series", "text", [](const Book& book) -> Cell { return book.series; }},
-    {"volume", "text", [](const Book& book) -> Cell { return book.volume; }},
-    {"other_titles", "text[]",
-     [](const Book& book) -> Cell { return postgres::array_text(book.other_titles); }},
-    {"publication_date", "text", [](const Book& book) -> Cell { return book.publication_date; }},
-    {"availability", "text",
-     [](const Book& book) -> Cell { return std::string(name_of(book.availability)); }},
-    {"condition", "text",
-     [](const Book& book) -> Cell { return std::string(name_of(book.condition)); }},
-    {"condition_note", "text", [](const Book& book) -> Cell { return book.condition_note; }},
-    {"barcodes", "text[]",
-     [](const Book& book) -> Cell { return postgres::array_text(book.barcodes); }},
-    {"edition", "text", [](const Book& book) -> Cell { return book.edition; }},
-    {"page_count", "integer", [](const Book& book) { return number_cell(book.page_count); }},
-    {"shelf_location", "text", [](const Book& book) -> Cell { return book.shelf_location; }},
-    {"sales_rank", "integer", [](const Book& book) { return number_cell(book.sales_rank); }},
-    {"staff_pick", "boolean", [](const Book& book) -> Cell { return book.staff_pick ? "t" : "f"; }},
-    {"embargo_date", "date",
-     [](const Book& book) { return book.embargo_date.empty() ? Cell() : book.embargo_date; }},
-    {"protected_fields", "text[]",
-     [](const Book& book) -> Cell { return postgres::array_text(book.protected_fields); }},
+     [](const Book& book) -> Param { return contributor_roles(book); }},
+    {"publisher", "text", [](const Book& book) -> Param { return book.publisher; }},
+    {"binding", "text", [](const Book& book) -> Param { return name_of(book.binding); }},
+    {"series", "text", [](const Book& book) -> Param { return book.series; }},
+    {"volume", "text", [](const Book& book) -> Param { return book.volume; }},
+    {"other_titles", "text[]", [](const Book& book) -> Param { return book.other_titles; }},
+    {"publication_date", "text", [](const Book& book) -> Param { return book.publication_date; }},
+    {"availability", "text", [](const Book& book) -> Param { return name_of(book.availability); }},
+    {"condition", "text", [](const Book& book) -> Param { return name_of(book.condition); }},
+    {"condition_note", "text", [](const Book& book) -> Param { return book.condition_note; }},
+    {"barcodes", "text[]", [](const Book& book) -> Param { return book.barcodes; }},
+    {"edition", "text", [](const Book& book) -> Param { return book.edition; }},
+    {"page_count", "integer", [](const Book& book) -> Param { return book.page_count; }},
+    {"shelf_location", "text", [](const Book& book) -> Param { return book.shelf_location; }},
+    {"sales_rank", "integer", [](const Book& book) -> Param { return book.sales_rank; }},
+    {"staff_pick", "boolean", [](const Book& book) -> Param { return book.staff_pick; }},
+    {"embargo_date", "text", [](const Book& book) -> Param { return book.embargo_date; },
+     "nullif(?, '')::date"},
+    {"protected_fields", "text[]", [](const Book& book) -> Param { return book.protected_fields; }},
 };
 // clang-format on
 
-// The parameters are arrays: the ids, the initial stock, and then kWrittenColumns.
+// Filters out unchanged books before the insert, because the search vector is expensive to compute.
 std::string upsert_sql() {
-  std::string names, arrays, typed, stored, made, excluded;
-  int parameter = 2;
-  for (const WrittenColumn& column : kWrittenColumns) {
-    absl::StrAppend(&names, ", ", column.name);
-    absl::StrAppend(&arrays, ", $", ++parameter, "::text[]");
-    absl::StrAppend(&typed, ", ", column.name, "::", column.type);
-    absl::StrAppend(&stored, ", same.", column.name);
-    absl::StrAppend(&made, ", made.", column.name);
-    absl::StrAppend(&excluded, column.name, " = excluded.", column.name, ", ");
-  }
-  return "INSERT INTO catalogue.book AS b (book_id, initial_stock" + names + ", revision) " +
-         "SELECT made.*, nextval('catalogue.book_revision') FROM (SELECT book_id, stock" + typed +
-         " FROM unnest($1::text[], $2::bigint[]" + arrays + ") AS row(book_id, stock" + names +
-         // Filters out unchanged books before the insert, because the search vector is expensive
-         // to compute.
-         ")) made WHERE NOT EXISTS (SELECT FROM catalogue.book same "
-         "WHERE same.book_id = made.book_id AND same.book_id = ANY($1::text[]) AND (" +
-         stored.substr(2) + ") IS NOT DISTINCT FROM (" + made.substr(2) +
-         ")) ON CONFLICT (book_id) DO UPDATE SET " + excluded +
-         "revision = excluded.revision, updated_at = now() "
-         "RETURNING (b.xmax = 0) AS inserted, b.book_id, b.revision";
+  const auto replaced = [](const char* prefix) {
+    return postgres::column_names(std::span(kWrittenColumns).subspan(kInsertOnlyColumns), prefix);
+  };
+  return absl::StrFormat(R"(
+    INSERT INTO catalogue.book AS b (%s, revision)
+    SELECT made.*, nextval('catalogue.book_revision') FROM (%s) made
+    WHERE NOT EXISTS (SELECT FROM catalogue.book same
+      WHERE same.book_id = made.book_id AND same.book_id = ANY($1::text[])
+        AND (%s) IS NOT DISTINCT FROM (%s))
+    ON CONFLICT (book_id) DO UPDATE
+      SET (%s) = (%s), revision = excluded.revision, updated_at = now()
+    RETURNING (b.xmax = 0) AS inserted, b.book_id, b.revision)",
+                         postgres::column_names(kWrittenColumns),
+                         postgres::select_rows(kWrittenColumns), replaced("same."),
+                         replaced("made."), replaced(""), replaced("excluded."));
 }
 
-std::vector<postgres::Param> upsert_params(std::span<const Book> books) {
+std::vector<Param> upsert_params(std::span<const Book> books) {
   std::set<std::string_view> seen;
-  std::vector<std::string_view> ids;
-  std::vector<int64_t> stocks;
+  std::vector<const Book*> rows;
   for (const Book& book : books) {
     BOOKSTORE_CHECK(seen.insert(book.id).second, "duplicate book id in upsert: ", book.id);
-    ids.push_back(book.id);
-    stocks.push_back(book.initial_stock);
+    rows.push_back(&book);
   }
-  std::vector<postgres::Param> params = {ids, stocks};
-  for (const WrittenColumn& column : kWrittenColumns) {
-    std::vector<Cell> cells;
-    for (const Book& book : books) cells.push_back(column.value(book));
-    params.emplace_back(cells);
-  }
-  return params;
+  return postgres::row_params(kWrittenColumns, rows);
 }
 
 constexpr postgres::Statement kRemoveBooks{

@@ -7,6 +7,7 @@
 #include "orders/rows.h"
 #include "orders/store.h"
 #include "postgres/decode.h"
+#include "postgres/written_columns.h"
 
 // Store methods that look up idempotency keys and create orders. The record of a key that led to
 // a purchase lives as long as its order. Any other can be taken over by a new order, and expires.
@@ -42,29 +43,59 @@ constexpr Statement kFindKeys{
     "AND l.charged ORDER BY l.order_id LIMIT 1) AS lost ON true "
     "WHERE found.order_id IS NOT NULL OR lost.order_id IS NOT NULL"};
 
+Param shipping_lines(const Claim& claim) {
+  if (!claim.shipping_address) return std::nullopt;
+  return lines_of(*claim.shipping_address);
+}
+
+// clang-format off
+constexpr postgres::WrittenColumn<Claim> kClaimedColumns[] = {
+    {"order_id", "text", [](const Claim& claim) -> Param { return claim.order_id.value; }},
+    {"lease_until", "bigint", [](const Claim& claim) -> Param { return claim.lease_ms; },
+     "now() + ? * interval '1 millisecond'"},
+    {"key_hash", "bytea", [](const Claim& claim) -> Param { return claim.key_hash; }},
+    {"fingerprint", "bytea", [](const Claim& claim) -> Param { return claim.fingerprint; }},
+    {"recovery_hash", "bytea", [](const Claim& claim) -> Param { return claim.recovery_hash; },
+     "nullif(?, '')"},
+    {"customer_name", "text", [](const Claim& claim) -> Param { return claim.customer.name; }},
+    {"customer_email", "text", [](const Claim& claim) -> Param { return claim.customer.email; }},
+    {"customer_key", "bytea", [](const Claim& claim) -> Param { return claim.customer_key; }},
+    {"customer_id", "text",
+     [](const Claim& claim) -> Param { return text_or_null(claim.customer_id); }},
+    {"billing_address", "text[]",
+     [](const Claim& claim) -> Param { return lines_of(claim.billing_address); }},
+    {"shipping_address", "text[]",
+     shipping_lines},
+    {"shipping_class", "text",
+     [](const Claim& claim) -> Param { return to_text(claim.shipping_class); }},
+    {"currency", "text", [](const Claim& claim) -> Param { return claim.total.currency; }},
+    {"total_minor", "bigint", [](const Claim& claim) -> Param { return claim.total.minor; }},
+    {"voucher_code", "text",
+     [](const Claim& claim) -> Param { return text_or_null(claim.voucher_code); }},
+    {"tax_included", "boolean",
+     [](const Claim& claim) -> Param { return claim.terms.tax_included; }},
+    {"tax_country", "text", [](const Claim& claim) -> Param { return claim.terms.tax_country; }},
+    {"delivery_days_min", "integer",
+     [](const Claim& claim) -> Param { return claim.terms.delivery_days_min; }},
+    {"delivery_days_max", "integer",
+     [](const Claim& claim) -> Param { return claim.terms.delivery_days_max; }},
+    {"language", "text", [](const Claim& claim) -> Param { return text_or_null(claim.language); }},
+    {"live", "boolean", [](const Claim& claim) -> Param { return claim.accounting.live; }},
+    {"seller", "text", [](const Claim& claim) -> Param { return claim.accounting.seller; }},
+    {"tax_region", "text", [](const Claim& claim) -> Param { return claim.accounting.tax_region; }},
+    {"tax_jurisdiction", "text",
+     [](const Claim& claim) -> Param { return claim.accounting.tax_jurisdiction; }},
+};
+// clang-format on
+
 // Concurrent claims are batched into one statement each for orders, lines and keys.
-constexpr Statement kInsertOrders{
-    "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
-    "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address, "
-    "shipping_class, currency, total_minor, customer_id, shipping_address, recovery_hash, "
-    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language, "
-    "live, seller, tax_region, tax_jurisdiction) "
-    "SELECT order_id, 'received', 1, 1, now() + lease_ms * interval '1 millisecond', "
-    "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address::text[], "
-    "shipping_class, currency, total_minor, customer_id, shipping_address::text[], "
-    "nullif(recovery_hash, ''), voucher_code, "
-    "tax_included = 1, tax_country, delivery_days_min, delivery_days_max, language, "
-    "live = 1, seller, tax_region, tax_jurisdiction "
-    "FROM unnest($1::text[], $2::bigint[], $3::bytea[], $4::bytea[], $5::text[], $6::text[], "
-    "$7::bytea[], $8::text[], $9::text[], $10::text[], $11::bigint[], $12::text[], $13::text[], "
-    "$14::bytea[], $15::text[], $16::int[], $17::text[], $18::int[], $19::int[], "
-    "$20::text[], $21::int[], $22::text[], $23::text[], $24::text[]) "
-    "AS claim(order_id, lease_ms, key_hash, fingerprint, customer_name, "
-    "customer_email, customer_key, billing_address, shipping_class, currency, total_minor, "
-    "customer_id, shipping_address, recovery_hash, "
-    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language, "
-    "live, seller, tax_region, tax_jurisdiction) "
-    "RETURNING now()"};
+Statement insert_orders() {
+  static const std::string sql =
+      "INSERT INTO orders.orders (state, revision, attempt, " +
+      postgres::column_names(kClaimedColumns) + ") SELECT 'received', 1, 1, * FROM (" +
+      postgres::select_rows(kClaimedColumns) + ") AS claim RETURNING now()";
+  return {sql};
+}
 
 constexpr postgres::JoinedStatement kInsertLines{
     "INSERT INTO orders.order_line (order_id, position, ", kLineColumns,
@@ -127,52 +158,12 @@ absl::Status take_voucher_use(postgres::Transaction& transaction, const std::str
 using Claims = std::span<const Claim* const>;
 
 template <class Number>
-Param terms_column(Claims claims, Number PriceTerms::*member) {
-  return postgres::column(claims,
-                          [member](const Claim& claim) { return int64_t{claim.terms.*member}; });
-}
-
-template <class Number>
 Param parts_column(Claims claims, Number LineParts::*member) {
   std::vector<int64_t> values;
   for (const Claim* claim : claims) {
     for (const Line& line : claim->lines) values.push_back(line.parts.*member);
   }
   return values;
-}
-
-std::vector<Param> order_params(Claims claims) {
-  using postgres::array_text;
-  using postgres::column;
-  return {column(claims, [](const Claim& claim) { return claim.order_id.value; }),
-          column(claims, &Claim::lease_ms),
-          column(claims, [](const Claim& claim) { return Bytes{claim.key_hash}; }),
-          column(claims, [](const Claim& claim) { return Bytes{claim.fingerprint}; }),
-          column(claims, [](const Claim& claim) { return claim.customer.name; }),
-          column(claims, [](const Claim& claim) { return claim.customer.email; }),
-          column(claims, [](const Claim& claim) { return Bytes{claim.customer_key}; }),
-          column(claims,
-                 [](const Claim& claim) { return array_text(lines_of(claim.billing_address)); }),
-          column(claims, [](const Claim& claim) { return to_text(claim.shipping_class); }),
-          column(claims, [](const Claim& claim) { return claim.total.currency; }),
-          column(claims, [](const Claim& claim) { return claim.total.minor; }),
-          column(claims, [](const Claim& claim) { return text_or_null(claim.customer_id); }),
-          column(claims,
-                 [](const Claim& claim) -> std::optional<std::string> {
-                   if (!claim.shipping_address) return std::nullopt;
-                   return array_text(lines_of(*claim.shipping_address));
-                 }),
-          column(claims, [](const Claim& claim) { return Bytes{claim.recovery_hash}; }),
-          column(claims, [](const Claim& claim) { return text_or_null(claim.voucher_code); }),
-          terms_column(claims, &PriceTerms::tax_included),
-          column(claims, [](const Claim& claim) { return claim.terms.tax_country; }),
-          terms_column(claims, &PriceTerms::delivery_days_min),
-          terms_column(claims, &PriceTerms::delivery_days_max),
-          column(claims, [](const Claim& claim) { return text_or_null(claim.language); }),
-          column(claims, [](const Claim& claim) { return int64_t{claim.accounting.live}; }),
-          column(claims, [](const Claim& claim) { return claim.accounting.seller; }),
-          column(claims, [](const Claim& claim) { return claim.accounting.tax_region; }),
-          column(claims, [](const Claim& claim) { return claim.accounting.tax_jurisdiction; })};
 }
 
 std::vector<Param> line_params(Claims claims) {
@@ -227,7 +218,7 @@ absl::StatusOr<base::WallMs> insert_claim(postgres::Transaction& transaction, co
   const Claim* const only = &claim;
   const Claims claims(&only, 1);
   postgres::Batch batch = transaction.batch();
-  const size_t inserted = batch.add(kInsertOrders, order_params(claims));
+  const size_t inserted = batch.add(insert_orders(), postgres::row_params(kClaimedColumns, claims));
   batch.add(kInsertLines, line_params(claims));
   const size_t key = old ? batch.add(kTransferKey, {Bytes{claim.key_hash}, old->order_id.value,
                                                     claim.order_id.value, old->rejections})
@@ -288,7 +279,7 @@ absl::StatusOr<std::vector<base::WallMs>> Store::claim_new_keys(Claims claims,
   // Asynchronous commit is safe: no client sees these orders until their outcomes are durable,
   // which makes this commit durable too.
   batch.add(postgres::kRelaxed, {});
-  const size_t inserted = batch.add(kInsertOrders, order_params(claims));
+  const size_t inserted = batch.add(insert_orders(), postgres::row_params(kClaimedColumns, claims));
   batch.add(kInsertLines, line_params(claims));
   batch.add(kInsertKeys, key_params(claims));
   BOOKSTORE_CRASH_BEFORE(kClaim);

@@ -9,6 +9,7 @@
 #include "json/json.h"
 #include "orders/rows.h"
 #include "postgres/decode.h"
+#include "postgres/written_columns.h"
 
 namespace bookstore::orders {
 
@@ -31,7 +32,7 @@ constexpr Statement kRetake{R"(
 
 // --- Outcomes ------------------------------------------------------------------------------------
 
-// Sends no NOTIFY; see kWriteOutcomes.
+// Sends no NOTIFY; see update_outcomes().
 constexpr Statement kAccept{
     "UPDATE orders.orders SET state = 'accepted', revision = revision + 1, updated_at = now(), "
     "executor_index = $3, clock = $4 "
@@ -121,6 +122,46 @@ absl::StatusOr<Order> Store::read(const ids::OrderId& order_id, base::Deadline d
 
 namespace {
 
+// clang-format off
+constexpr postgres::WrittenColumn<Outcome> kOutcomeColumns[] = {
+    {"order_id", "text", [](const Outcome& outcome) -> Param { return outcome.order_id.value; }},
+    {"attempt", "integer", [](const Outcome& outcome) -> Param { return outcome.attempt; }},
+    {"state", "text", [](const Outcome& outcome) -> Param { return to_text(outcome.to); }},
+    {"reason", "text",
+     [](const Outcome& outcome) -> Param { return text_or_null(outcome.reason); }},
+    {"card_token", "text",
+     [](const Outcome& outcome) -> Param { return text_or_null(outcome.card_token); }},
+    {"card_brand", "text",
+     [](const Outcome& outcome) -> Param { return text_or_null(outcome.card_brand); }},
+    {"card_last4", "text",
+     [](const Outcome& outcome) -> Param { return text_or_null(outcome.card_last4); }},
+    {"fraud_verdict", "text",
+     [](const Outcome& outcome) -> Param { return text_or_null(outcome.fraud_verdict); }},
+    {"fraud_score", "float8", [](const Outcome& outcome) -> Param { return outcome.fraud_score; }},
+    {"fraud_reasons", "text[]",
+     [](const Outcome& outcome) -> Param { return outcome.fraud_reasons; }},
+    {"policies", "text[]", [](const Outcome& outcome) -> Param { return outcome.policies; }},
+    {"policy_reason", "text",
+     [](const Outcome& outcome) -> Param { return text_or_null(outcome.policy_reason); }},
+    {"degraded", "text[]", [](const Outcome& outcome) -> Param { return outcome.degraded; }},
+    {"response_status", "integer",
+     [](const Outcome& outcome) -> Param { return outcome.response.status; }},
+    {"response_body", "bytea",
+     [](const Outcome& outcome) -> Param { return outcome.response.body; }},
+    {"submit_bytes", "bytea", [](const Outcome& outcome) -> Param { return outcome.submit_bytes; }},
+    {"payment_timeout_ms", "bigint",
+     [](const Outcome& outcome) -> Param { return outcome.payment_timeout_ms; }},
+    {"clock", "bytea", [](const Outcome& outcome) -> Param { return outcome.clock; }},
+    {"instances", "text[]", [](const Outcome& outcome) -> Param { return outcome.instances; }},
+    {"needs_cleanup", "boolean",
+     [](const Outcome& outcome) -> Param { return outcome.needs_cleanup; }},
+    {"needs_review", "boolean",
+     [](const Outcome& outcome) -> Param { return outcome.needs_review; }},
+    {"rejected_security_code", "boolean",
+     [](const Outcome& outcome) -> Param { return outcome.rejected_security_code; }},
+};
+// clang-format on
+
 // Writes a batch of outcomes and queues their cleanup in the same transaction (cleanup_rows.h).
 //
 // The `state || ''` comparison keeps the planner from using the partial index on received orders,
@@ -129,80 +170,41 @@ namespace {
 // Neither this statement nor kAccept sends NOTIFY. Commits that notify are serialised, which would
 // limit throughput during a burst of rejections. The shopper gets the outcome in the response, and
 // the projection notifies for all later transitions.
-constexpr Statement kWriteOutcomes{
-    "WITH written AS (UPDATE orders.orders o SET state = t.state, reason = t.reason, "
-    "revision = o.revision + 1, updated_at = now(), checked_attempt = o.attempt, "
-    "acknowledged = (t.state = 'awaiting_payment'), "
-    "rejected_security_code = (t.rejected_security_code = 1), card_token = t.card_token, "
-    "card_brand = t.card_brand, card_last4 = t.card_last4, fraud_verdict = t.fraud_verdict, "
-    "fraud_score = CASE WHEN t.fraud_verdict IS NOT NULL THEN t.fraud_score END, "
-    "fraud_reasons = t.fraud_reasons::text[], policies = t.policies::text[], "
-    "degraded = t.degraded::text[], "
-    "response_status = t.response_status, response_body = t.response_body, "
-    "submit_bytes = CASE WHEN t.state = 'awaiting_payment' THEN t.submit_bytes END, "
-    "clock = t.clock, "
-    // The request keeps its lease for the first payment step (docs/protocol.md A11).
-    "needs_review = (t.needs_review = 1), payment_wakeups = (t.state = 'awaiting_payment')::int, "
-    "pay_until = CASE WHEN t.state = 'awaiting_payment' "
-    " THEN now() + t.payment_timeout_ms * interval '1 millisecond' END, "
-    "payment_due_at = CASE WHEN t.state = 'awaiting_payment' THEN now() END, "
-    "payment_calls = (t.state = 'awaiting_payment')::int, "
-    "instances = t.instances::text[], policy_reason = t.policy_reason "
-    "FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[], "
-    "$7::text[], $8::text[], $9::float8[], $10::text[], $11::text[], $12::text[], "
-    "$13::int[], $14::bytea[], $15::bytea[], $16::bigint[], $17::bytea[], $18::text[], "
-    "$19::int[], $20::text[], $21::int[], $22::int[]) "
-    "AS t(order_id, attempt, state, reason, card_token, card_brand, "
-    "card_last4, fraud_verdict, fraud_score, fraud_reasons, policies, degraded, "
-    "response_status, response_body, submit_bytes, payment_timeout_ms, clock, instances, "
-    "cleans_up, policy_reason, needs_review, rejected_security_code) "
-    "WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[]) "
-    "AND o.state || '' = 'received' AND o.attempt = t.attempt "
-    "RETURNING o.order_id, o.attempt, o.instances, o.clock, t.cleans_up), "
-    "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
-    " SELECT order_id, attempt, instances, clock FROM written WHERE cleans_up = 1 "
-    " ON CONFLICT DO NOTHING) "
-    "SELECT order_id, attempt FROM written"};
+//
+// The request keeps its lease for the first payment step (docs/protocol.md A11).
+Statement update_outcomes() {
+  static const std::string sql = "WITH t AS (" + postgres::select_rows(kOutcomeColumns) + R"(),
+    written AS (
+      UPDATE orders.orders o SET state = t.state, reason = t.reason,
+        revision = o.revision + 1, updated_at = now(), checked_attempt = o.attempt,
+        acknowledged = (t.state = 'awaiting_payment'),
+        rejected_security_code = t.rejected_security_code, card_token = t.card_token,
+        card_brand = t.card_brand, card_last4 = t.card_last4, fraud_verdict = t.fraud_verdict,
+        fraud_score = CASE WHEN t.fraud_verdict IS NOT NULL THEN t.fraud_score END,
+        fraud_reasons = t.fraud_reasons, policies = t.policies, degraded = t.degraded,
+        response_status = t.response_status, response_body = t.response_body,
+        submit_bytes = CASE WHEN t.state = 'awaiting_payment' THEN t.submit_bytes END,
+        clock = t.clock, needs_review = t.needs_review,
+        payment_wakeups = (t.state = 'awaiting_payment')::int,
+        pay_until = CASE WHEN t.state = 'awaiting_payment'
+          THEN now() + t.payment_timeout_ms * interval '1 millisecond' END,
+        payment_due_at = CASE WHEN t.state = 'awaiting_payment' THEN now() END,
+        payment_calls = (t.state = 'awaiting_payment')::int,
+        instances = t.instances, policy_reason = t.policy_reason
+      FROM t
+      WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[])
+        AND o.state || '' = 'received' AND o.attempt = t.attempt
+      RETURNING o.order_id, o.attempt, o.instances, o.clock, t.needs_cleanup),
+    pending AS (
+      INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock)
+      SELECT order_id, attempt, instances, clock FROM written WHERE needs_cleanup
+      ON CONFLICT DO NOTHING)
+    SELECT order_id, attempt FROM written)";
+  static_assert(std::string_view(kOutcomeColumns[0].name) == "order_id", "it is used as $1");
+  return {sql};
+}
 
 using Outcomes = std::span<const Outcome* const>;
-
-std::vector<Param> outcome_params(Outcomes outcomes) {
-  const auto texts = [&](const std::string Outcome::*text) {
-    return postgres::column(outcomes,
-                            [text](const Outcome& outcome) { return text_or_null(outcome.*text); });
-  };
-  const auto lists = [&](const std::vector<std::string> Outcome::*list) {
-    return postgres::column(
-        outcomes, [list](const Outcome& outcome) { return postgres::array_text(outcome.*list); });
-  };
-  const auto bytes = [&](const std::string Outcome::*text) {
-    return postgres::column(outcomes,
-                            [text](const Outcome& outcome) { return Bytes{outcome.*text}; });
-  };
-  const auto column = [&](auto field) { return postgres::column(outcomes, field); };
-  return {column([](const Outcome& outcome) { return outcome.order_id.value; }),
-          column(&Outcome::attempt),
-          column([](const Outcome& outcome) { return to_text(outcome.to); }),
-          texts(&Outcome::reason),
-          texts(&Outcome::card_token),
-          texts(&Outcome::card_brand),
-          texts(&Outcome::card_last4),
-          texts(&Outcome::fraud_verdict),
-          column(&Outcome::fraud_score),
-          lists(&Outcome::fraud_reasons),
-          lists(&Outcome::policies),
-          lists(&Outcome::degraded),
-          column([](const Outcome& outcome) { return outcome.response.status; }),
-          column([](const Outcome& outcome) { return Bytes{outcome.response.body}; }),
-          bytes(&Outcome::submit_bytes),
-          column(&Outcome::payment_timeout_ms),
-          bytes(&Outcome::clock),
-          lists(&Outcome::instances),
-          column([](const Outcome& outcome) { return outcome.needs_cleanup ? 1 : 0; }),
-          texts(&Outcome::policy_reason),
-          column([](const Outcome& outcome) { return outcome.needs_review ? 1 : 0; }),
-          column([](const Outcome& outcome) { return outcome.rejected_security_code ? 1 : 0; })};
-}
 
 }  // namespace
 
@@ -215,8 +217,9 @@ absl::StatusOr<bool> Store::write_outcome(const Outcome& outcome, base::Deadline
 absl::StatusOr<std::vector<bool>> Store::write_outcomes(Outcomes outcomes,
                                                         base::Deadline deadline) {
   BOOKSTORE_CRASH_BEFORE(kOutcome);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool_.query(kWriteOutcomes, outcome_params(outcomes), deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool_.query(update_outcomes(), postgres::row_params(kOutcomeColumns, outcomes), deadline));
   BOOKSTORE_CRASH_AFTER(kOutcome);
   // A batch may hold two attempts at the same order, so match results by order and attempt.
   std::set<std::pair<std::string, int64_t>> written;

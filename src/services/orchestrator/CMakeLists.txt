@@ -56,4 +56,4 @@ bookstore_test(NAME orchestrator_api_test LABELS fast database TIMEOUT 300
        ${orders}/checkout_routes_test.cc ${orders}/customer_routes_test.cc ${orders}/order_link_test.cc
        ${orders}/order_routes_test.cc ${orders}/order_sse_test.cc ${orders}/payment_route_test.cc
        ${orders}/personal_data_routes_test.cc ${orders}/retention_worker_test.cc ${orders}/subscriptions_test.cc
-       ${orders}/timeline_routes_test.cc ${orders}/voucher_routes_test.cc)
+       ${orders}/request_fields_test.cc ${orders}/timeline_routes_test.cc ${orders}/voucher_routes_test.cc)

@@ -182,40 +182,47 @@ std::optional<money::Money> read_expected_total(FieldReader& body, bool required
 }
 
 json::Object address_json(const orders::Address& address) {
-  return json::Object({{"line1", address.line1},
-                       {"line2", address.line2},
-                       {"city", address.city},
-                       {"region", address.region},
-                       {"postal_code", address.postal_code},
-                       {"country", address.country}});
+  const auto& [line1, line2, city, region, postal_code, country] = address;
+  return json::Object({{"line1", line1},
+                       {"line2", line2},
+                       {"city", city},
+                       {"region", region},
+                       {"postal_code", postal_code},
+                       {"country", country}});
 }
 
 // Serialises every field that a retry must match. The security code is excluded because it is never
 // stored.
+//
+// The structured bindings stop compiling when a struct gains a member. Serialise a new field only
+// if it is set, so that the fingerprints of stored orders still match.
 std::string canonical_body(const CheckoutRequest& request) {
+  const auto& [items, customer, billing_address, shipping_address, card, payment_method,
+               shipping_class, expected_total, voucher, result] = request;
   json::Object form;
-  json::Array items;
-  for (const Item& item : request.items) {
-    items.push_back(json::Object({{"book_id", item.book_id}, {"quantity", item.quantity}}));
+  json::Array lines;
+  for (const auto& [book_id, quantity] : items)
+    lines.push_back(json::Object({{"book_id", book_id}, {"quantity", quantity}}));
+  form["items"] = std::move(lines);
+  const auto& [name, email] = customer;
+  form["customer"] = {{"name", name}, {"email", email}};
+  form["billing_address"] = address_json(billing_address);
+  if (shipping_address) {
+    const auto& [recipient, address] = *shipping_address;
+    form["shipping_address"] = address_json(address);
+    form["shipping_name"] = recipient;
   }
-  form["items"] = std::move(items);
-  form["customer"] = {{"name", request.customer.name}, {"email", request.customer.email}};
-  form["billing_address"] = address_json(request.billing_address);
-  if (request.shipping_address) {
-    form["shipping_address"] = address_json(request.shipping_address->address);
-    form["shipping_name"] = request.shipping_address->name;
-  }
-  form["card"] = {{"number", masked_card_number(request.card.number)},
-                  {"expiry_month", request.card.expiry_month},
-                  {"expiry_year", request.card.expiry_year},
-                  {"name", request.card.holder_name}};
-  if (!request.payment_method.empty()) form["payment_method"] = request.payment_method;
-  form["shipping_class"] = orders::to_text(request.shipping_class);
-  form["voucher"] = request.voucher;
-  if (request.expected_total) {
-    form["expected_total"] = {{"currency", request.expected_total->currency},
-                              {"minor", request.expected_total->minor}};
-  }
+  const auto& [number, expiry_month, expiry_year, cvc, holder_name] = card;
+  form["card"] = {{"number", masked_card_number(number)},
+                  {"expiry_month", expiry_month},
+                  {"expiry_year", expiry_year},
+                  {"name", holder_name}};
+  if (!payment_method.empty()) form["payment_method"] = payment_method;
+  form["shipping_class"] = orders::to_text(shipping_class);
+  form["voucher"] = voucher;
+  if (expected_total)
+    form["expected_total"] = {{"currency", expected_total->currency},
+                              {"minor", expected_total->minor}};
   return json::write_canonical(form);
 }
 

@@ -340,6 +340,22 @@ TEST(CanonicalBody, DistinguishesMistypedCardNumberButNotValidOnesWithSameEnding
   EXPECT_NE(with_card("42424242424242").canonical_body, request.canonical_body);
 }
 
+// Orders store a hash of this text, so a retry across an upgrade matches only if it stays the same.
+TEST(CanonicalBody, OfExistingRequestNeverChanges) {
+  const json::Value recipient = {{"name", "Grace"}, {"line1", "1 Yard"}, {"country", "US"}};
+  EXPECT_EQ(accepted(with("/shipping_address", recipient)).canonical_body,
+            R"({"billing_address":{"city":"London","country":"GB","line1":"12 St James's Square",)"
+            R"("line2":"","postal_code":"SW1Y 4JH","region":""},"card":{"expiry_month":12,)"
+            R"("expiry_year":2030,"name":"A Lovelace","number":"visa 16 4242 0"},)"
+            R"("customer":{"email":"ada@example.org","name":"Ada Lovelace"},)"
+            R"("expected_total":{"currency":"EUR","minor":2599},)"
+            R"("items":[{"book_id":"bk_0001","quantity":2},{"book_id":"bk_0002","quantity":1}],)"
+            R"("shipping_address":{"city":"","country":"US","line1":"1 Yard","line2":"",)"
+            R"("postal_code":"","region":""},"shipping_class":"express","shipping_name":"Grace",)"
+            R"("voucher":""})")
+      << "serialise a new field only if it is set";
+}
+
 TEST(CanonicalBody, DiffersWhenAnyOtherFieldDiffers) {
   const std::string canonical = accepted(valid_body()).canonical_body;
   const auto changed = [](auto change) {

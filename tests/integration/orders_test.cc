@@ -226,14 +226,17 @@ TEST_F(Orders, OutOfStockIsRejectedAndKeyIsReusableForSmallerQuantity) {
 // After a declined authorisation, the shopper retries with another card and the same key.
 TEST_F(Orders, KeyIsReusableWithAnotherCardAfterDecline) {
   cli::Shopper ada = shopper();
-  const std::string good_card = ada.card_number;
   const std::string key = new_key();
   ada.card_number = "4000000000000002";
   const auto declined = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
   ASSERT_TRUE(declined.ok()) << declined.status();
   ASSERT_EQ(declined->status, 202) << declined->body;
   EXPECT_EQ(wait_for_outcome(text_of(declined, "/id")), "rejected card_declined");
-  ada.card_number = good_card;
+  // The request's fingerprint has only the brand and last digits (docs/protocol.md C2), so a random
+  // Visa number would count as the same card once in 10,000 times, as this one does.
+  ada.card_number = "4532010000060002";
+  expect_same_order(shop().checkout(body_of(ada, kAlsoPlenty, 1), key), declined);
+  ada.card_number = cli::make_card_number(platform().random(), "555501");
   const auto paid = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
   ASSERT_TRUE(paid.ok()) << paid.status();
   ASSERT_EQ(paid->status, 202) << paid->body;

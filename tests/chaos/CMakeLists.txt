@@ -19,9 +19,3 @@ bookstore_command_test(NAME slow_disk_exports_fdatasync LABELS slice BUILDS chao
   COMMAND sh -c [[nm --dynamic --defined-only "$1" | grep -w fdatasync]] sh $<TARGET_FILE:chaos_slow_disk>)
 
 bookstore_test(NAME chaos_stats_test LABELS fast pure DEPS chaos_stats SRCS chaos_stats_test.cc fault_spec_test.cc)
-
-# Starts a whole platform, so it is not in the fast suite: `./bookstore test --suite chaos`.
-bookstore_test(NAME executor_kill_test LABELS chaos slice database TIMEOUT 400 BUILDS apps DEPS chaos ids
-  SRCS executor_kill_test.cc)
-target_compile_definitions(executor_kill_test PRIVATE
-  BOOKSTORE_BINARY="${CMAKE_BINARY_DIR}/bin/bookstore")

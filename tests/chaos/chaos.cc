@@ -139,7 +139,12 @@ class ChaosRun {
   void record_order_ends() {
     ends_->stop();
     std::map<std::string, int64_t> end_us;
-    for (const auto& [id, end] : ends_->outcomes()) end_us[id] = end.at_us;
+    for (const auto& [id, end] : ends_->outcomes()) {
+      end_us[id] = end.at_us;
+      if (end.state != "completed" && end.reason != "out_of_stock")
+        stats_.record_order_violation(
+            id, absl::StrCat(id, " was accepted but ended as ", end.state, " ", end.reason));
+    }
     stats_.record_order_ends(end_us);
   }
 

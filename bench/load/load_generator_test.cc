@@ -12,6 +12,7 @@
 #include "bench/load/load_connection.h"
 #include "http/server.h"
 #include "json/json.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::bench {
 namespace {
@@ -23,7 +24,7 @@ TEST(ConsumeResponse, WaitsForCompleteResponse) {
   for (size_t i = 0; i + 1 < whole.size(); ++i) {
     bytes += whole[i];
     const auto incomplete = consume_response(bytes);
-    ASSERT_TRUE(incomplete.ok()) << incomplete.status();
+    ASSERT_OK(incomplete);
     EXPECT_FALSE(incomplete->has_value()) << i;
   }
   bytes += whole.back();
@@ -60,7 +61,7 @@ TEST(LoadConnection, ReturnsResponseThatArrivesWithEndOfStream) {
   ASSERT_EQ(::listen(listener.get(), 1), 0);
   ASSERT_EQ(::getsockname(listener.get(), reinterpret_cast<sockaddr*>(&local), &length), 0);
   auto connection = LoadConnection::open({"127.0.0.1", ntohs(local.sin_port)});
-  ASSERT_TRUE(connection.ok()) << connection.status();
+  ASSERT_OK(connection);
   {
     const platform::Fd server(::accept(listener.get(), nullptr, nullptr));
     const std::string wire = "HTTP/1.1 503 Unavailable\r\nContent-Length: 2\r\n\r\n{}";
@@ -84,7 +85,7 @@ class LoadGeneratorTest : public testing::Test {
     server_ = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router_,
                                              clock_, random_);
     const auto port = server_->start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     config_.orchestrators = {{"127.0.0.1", static_cast<uint16_t>(*port)}};
     config_.books = {{"a-book", {"EUR", 940}}};
   }
@@ -99,7 +100,7 @@ class LoadGeneratorTest : public testing::Test {
     const absl::Status status = load.run(
         steady_us(), [&](size_t i, const OrderResult& order) { orders[i] = order; },
         [] { return true; });
-    EXPECT_TRUE(status.ok()) << status;
+    EXPECT_OK(status);
     return orders;
   }
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "catalogue/tables/table_source.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::bench {
 namespace {
@@ -19,7 +20,7 @@ TEST(GeneratedCatalogue, EveryLineRoundTripsThroughCsvParser) {
     text += csv_line(books.back());
   }
   const auto table = catalogue::open_table(text, {});
-  ASSERT_TRUE(table.ok()) << table.status();
+  ASSERT_OK(table);
   for (const catalogue::Book& book : books) {
     const auto record = (*table)->next();
     ASSERT_TRUE(record.ok() && record->has_value());

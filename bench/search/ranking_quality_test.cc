@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "absl/strings/match.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::bench {
 namespace {
@@ -13,7 +14,7 @@ const LabelledQuery kQuery{"title", "dune", {{"a", 3}, {"b", 1}}};
 
 TEST(RankingQuality, ParsesQueriesAndReportsMalformedLineNumber) {
   const auto read = read_queries("# comment\n\ntitle\tdune\ta=3 b=1\nisbn\t978 0\tc=2\nx\t?\tnone");
-  ASSERT_TRUE(read.ok()) << read.status();
+  ASSERT_OK(read);
   ASSERT_EQ(read->size(), 3u);
   EXPECT_EQ((*read)[0].grades, kQuery.grades);
   EXPECT_EQ((*read)[1].text, "978 0");
@@ -26,13 +27,13 @@ TEST(RankingQuality, ParsesQueriesAndReportsMalformedLineNumber) {
 }
 
 TEST(RankingQuality, AcceptsWindowsLineEndsAndRejectsFileWithoutQueries) {
-  EXPECT_TRUE(read_queries("title\tdune\ta=3\r\n\r\n").ok());
+  EXPECT_OK(read_queries("title\tdune\ta=3\r\n\r\n"));
   EXPECT_FALSE(read_queries("# comment\n").ok());
 }
 
 TEST(RankingQuality, ByteOrderMarkIsNotPartOfTheFirstKind) {
   const auto queries = read_queries("\xEF\xBB\xBFtitle\tdune\ta=3\n");
-  ASSERT_TRUE(queries.ok()) << queries.status();
+  ASSERT_OK(queries);
   EXPECT_EQ(queries->front().kind, "title");
 }
 
@@ -42,14 +43,14 @@ TEST(RankingQuality, InvalidGradeIsRejectedWithTheAllowedGrades) {
 
 TEST(RankingQuality, UnknownBookIsRejectedWithItsLine) {
   const auto queries = read_queries("# comment\nx\t?\tnone\ntitle\tdune\ta=3 b=1\n");
-  ASSERT_TRUE(queries.ok()) << queries.status();
-  EXPECT_TRUE(check_graded_books(*queries, {"a", "b"}).ok());
+  ASSERT_OK(queries);
+  EXPECT_OK(check_graded_books(*queries, {"a", "b"}));
   EXPECT_TRUE(absl::StartsWith(check_graded_books(*queries, {"a"}).message(), "line 3: book b "));
 }
 
 TEST(RankingQuality, GroupsAnswerableQueriesByKindAndLanguage) {
   const auto queries = read_queries("de\tw\ta=3\nen\tx\ta=3\nde\ty\tnone\nde\tz\ta=3\n");
-  ASSERT_TRUE(queries.ok()) << queries.status();
+  ASSERT_OK(queries);
   const std::vector<QueryGroup> expected = {{"all", {0, 1, 3}},
                                             {"test half", {0, 1}},
                                             {"foreign", {0, 3}},

@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "running_platform.h"
 #include "secret_scanner.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -191,9 +192,9 @@ TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
   // Crash each service that handles card data. SIGABRT dumps core unless the service disables it.
   for (const char* service : {"verification", "payment", "fraud", "executor", "orchestrator"}) {
     for (int i = 0; i < 3; ++i) checkout(body());
-    ASSERT_TRUE(platform().kill_service(service, SIGABRT).ok()) << service;
+    ASSERT_OK(platform().kill_service(service, SIGABRT)) << service;
     for (int i = 0; i < 3; ++i) checkout(body());
-    ASSERT_TRUE(platform().wait_ready(service).ok()) << service;
+    ASSERT_OK(platform().wait_ready(service)) << service;
   }
 
   expect_no_leaks("responses", scanner_.find(responses_));
@@ -202,7 +203,7 @@ TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
       http::Client client("127.0.0.1", platform::readiness_port(service, platform().endpoints()),
                           platform().clock());
       const auto metrics = client.request("GET", "/metrics", {}, "", within(10'000));
-      ASSERT_TRUE(metrics.ok()) << service.name;
+      ASSERT_OK(metrics) << service.name;
       expect_no_leaks(service.name + "'s metrics", scanner_.find(metrics->body));
     }
   }

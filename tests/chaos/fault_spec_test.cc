@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::chaos {
 namespace {
 
@@ -10,7 +12,7 @@ const std::vector<std::string> kProcesses = {"payment", "executor", "executor-2"
 
 TEST(FaultSpec, ParsesTargetAndKind) {
   const auto specs = parse_fault_specs({"payment", "leader:minority", "platform:move"}, kProcesses);
-  ASSERT_TRUE(specs.ok()) << specs.status();
+  ASSERT_OK(specs);
   EXPECT_EQ(specs->at(0).kind, FaultKind::kKill);
   EXPECT_EQ(specs->at(1).target, kLeader);
   EXPECT_EQ(specs->at(1).kind, FaultKind::kMinorityPartition);
@@ -31,7 +33,7 @@ TEST(FaultSpec, AllListedFaultsParse) {
   EXPECT_THAT(all_faults(), testing::Contains("executors:slow-disk"));
   EXPECT_GT(all_faults().size(), 15u);
   const auto specs = parse_fault_specs(all_faults(), kProcesses);
-  EXPECT_TRUE(specs.ok()) << specs.status();
+  EXPECT_OK(specs);
 }
 
 }  // namespace

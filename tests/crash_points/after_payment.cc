@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_join.h"
 #include "ids/ids.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::crash_points {
 namespace {
@@ -94,13 +95,13 @@ AfterPayment::AfterPayment(CrashPlatform& platform)
 
 AfterPayment::~AfterPayment() {
   const auto deadline = base::Deadline::after(processes_.clock(), kStepTimeoutMs);
-  EXPECT_TRUE(processes_.pool().query(kDeleteEndpoints, {}, deadline).ok());
+  EXPECT_OK(processes_.pool().query(kDeleteEndpoints, {}, deadline));
 }
 
 std::string AfterPayment::query(const postgres::Statement& statement) {
   const auto rows = processes_.pool().query(
       statement, {order_id_}, base::Deadline::after(processes_.clock(), kStepTimeoutMs));
-  EXPECT_TRUE(rows.ok()) << rows.status();
+  EXPECT_OK(rows);
   return rows.ok() ? std::string(rows->row_or_die().raw("value")) : "";
 }
 

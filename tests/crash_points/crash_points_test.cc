@@ -17,6 +17,7 @@
 #include "operator.h"
 #include "result_table.h"
 #include "scenario_spec.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::crash_points {
 namespace {
@@ -67,7 +68,7 @@ constexpr Statement kSetStock{
 // instead of the first response (docs/api.md).
 void expect_completed_order(const std::string& replay_body, const json::Value& first) {
   const auto replay = json::parse(replay_body);
-  ASSERT_TRUE(replay.ok()) << replay_body;
+  ASSERT_OK(replay) << replay_body;
   EXPECT_EQ(cli::text_at(*replay, "/status"), "completed");
   EXPECT_EQ(cli::text_at(*replay, "/payment/status"), "captured");
   for (const char* member : {"id", "created_at", "totals", "customer_token"})
@@ -79,7 +80,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   static void TearDownTestSuite() {
     if (platform_ != nullptr) {
       const absl::Status swept = platform_->wait_vault_swept(kSweepTimeoutMs);
-      EXPECT_TRUE(swept.ok()) << swept;
+      EXPECT_OK(swept);
       expect_no_sanitizer_report();
     }
     platform_.reset();
@@ -92,7 +93,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     if (platform_ != nullptr) return;
     platform_ = std::make_unique<CrashPlatform>();
     const absl::Status started = platform_->start();
-    ASSERT_TRUE(started.ok()) << started;
+    ASSERT_OK(started);
   }
 
   // Stops the services and checks their output. Sanitizers report on stderr, at the latest on exit.
@@ -182,7 +183,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
 
   void execute(const Statement& statement, std::vector<postgres::Param> params) {
     const auto result = processes().pool().query(statement, std::move(params), query_deadline());
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
   }
   void set_stock(int copies) { execute(kSetStock, {integration::kSoldOut.id, copies}); }
 
@@ -190,11 +191,11 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   void stop_service(const std::string& service) {
     processes().suspend_restart(service);
     const absl::Status killed = processes().kill_service(service);
-    ASSERT_TRUE(killed.ok()) << killed;
+    ASSERT_OK(killed);
     ++expected_exits_;
     if (service != "executor") return;
     const absl::Status noticed = platform_->wait_unready(kCrashTimeoutMs);
-    ASSERT_TRUE(noticed.ok()) << noticed;
+    ASSERT_OK(noticed);
     // Checkouts are refused only after the time of an election (docs/protocol.md A12).
     cli::ShopClient shop(processes().endpoints(), processes().clock());
     std::string received;
@@ -230,7 +231,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   // were rejected.
   void check_orders(const std::string& order_id) {
     const auto rows = processes().pool().query(kOrders, {shopper_.email}, query_deadline());
-    ASSERT_TRUE(rows.ok()) << rows.status();
+    ASSERT_OK(rows);
     int named = 0;
     for (const postgres::Row& row : rows->rows_or_die()) {
       named += row.boolean("has_key") ? 1 : 0;
@@ -247,9 +248,9 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     // lease expires.
     const absl::Status drained =
         cli::wait_until_idle(processes().pool(), within(kResponseTimeoutMs));
-    ASSERT_TRUE(drained.ok()) << drained;
+    ASSERT_OK(drained);
     const auto report = cli::audit(processes().pool(), query_deadline(), accepted_ids);
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     EXPECT_TRUE(report->ok()) << report->to_string();
     const auto needs_attention = report->counts.find("orders needs_attention");
     EXPECT_TRUE(needs_attention == report->counts.end())
@@ -261,7 +262,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   void check_intents(bool bought) {
     const auto totals =
         processes().pool().query(kProviderTotals, {shopper_.email}, query_deadline());
-    ASSERT_TRUE(totals.ok()) << totals.status();
+    ASSERT_OK(totals);
     EXPECT_EQ(totals->row_or_die().int64("not_canceled"), bought ? 1 : 0);
     EXPECT_EQ(totals->row_or_die().int64("captures"), bought ? 1 : 0);
     const int excess_minor = GetParam().scenario == Scenario::kResolved ? 1 : 0;
@@ -327,7 +328,7 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
     client.correct(valid_body);
     response = client.buy(within(kResponseTimeoutMs), step);
   }
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   EXPECT_EQ(response->status, spec_.status) << response->body;
   const auto body = json::parse(response->body);
   ASSERT_TRUE(body.ok()) << response->body;
@@ -340,7 +341,7 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
           run_operator(order_id, state);
           if (state == "awaiting_payment") run_challenge(client, order_id);
         });
-    ASSERT_TRUE(ended.ok()) << ended.status();
+    ASSERT_OK(ended);
     end = *ended;
   }
   EXPECT_EQ(end, spec_.end);
@@ -350,7 +351,7 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   wait_for_exits(exits_before + expected_exits_);
   execute(kExpireSweepBackoff, {order_id});
   const absl::Status idle = platform_->wait_idle(kResponseTimeoutMs);
-  ASSERT_TRUE(idle.ok()) << idle;
+  ASSERT_OK(idle);
   EXPECT_EQ(platform_->exits() - exits_before, expected_exits_) << processes().unexpected_exits();
   if (after_payment) after_payment->check(spec_);
 
@@ -359,7 +360,7 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   const bool bought = end == "completed";
   for (int again = 0; bought && again < 2; ++again) {
     const auto replay = client.buy(within(kResponseTimeoutMs), step);
-    ASSERT_TRUE(replay.ok()) << replay.status();
+    ASSERT_OK(replay);
     EXPECT_EQ(replay->status, response->status);
     expect_completed_order(replay->body, *body);
     EXPECT_EQ(replay->headers.get("Idempotency-Replayed"), "true");

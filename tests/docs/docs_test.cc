@@ -11,6 +11,7 @@
 
 #include "base/file.h"
 #include "orders/state.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore {
 namespace {
@@ -19,7 +20,7 @@ const std::filesystem::path kRoot = BOOKSTORE_SOURCE_DIR;
 
 std::string read(const std::filesystem::path& path) {
   const auto text = base::read_file(kRoot / path);
-  EXPECT_TRUE(text.ok()) << text.status();
+  EXPECT_OK(text);
   return text.value_or("");
 }
 

@@ -14,6 +14,7 @@
 #include "running_platform.h"
 #include "tests/chaos/small_disk.h"
 #include "tests/fakes/postgres/two_servers.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -83,17 +84,17 @@ class Failover : public ::testing::Test {
       if (disk.ok()) disk_ = *std::move(disk);
       return absl::OkStatus();  // Without mount permission, skip the disk-full case.
     });
-    ASSERT_TRUE(up.ok()) << up;
+    ASSERT_OK(up);
     setenv("BOOKSTORE_TEST_DATABASE", servers_.conninfo().c_str(), 1);
     ASSERT_EQ(TestPlatform::reason_to_skip(), "");
     platform_ = std::make_unique<TestPlatform>();
     const absl::Status started = platform_->start();
-    ASSERT_TRUE(started.ok()) << started;
+    ASSERT_OK(started);
     EXPECT_TRUE(readiness().starts_with("all ready")) << readiness();
     EXPECT_EQ(browse().status, 200);
     cli::ShopClient shop(platform_->endpoints(), clock());
     const auto books = bench::quote_books(shop, {kPlenty.id});
-    ASSERT_TRUE(books.ok()) << books.status();
+    ASSERT_OK(books);
     book_ = books->front();
     for (int i = 0; i < kShoppers; ++i) {
       shoppers_.emplace_back(
@@ -107,9 +108,9 @@ class Failover : public ::testing::Test {
     shoppers_.clear();
     const auto deadline = base::Deadline::after(clock(), 60'000);
     const absl::Status idle = cli::wait_until_idle(platform_->pool(), deadline, stats_.accepted());
-    ASSERT_TRUE(idle.ok()) << idle;
+    ASSERT_OK(idle);
     const auto report = cli::audit(platform_->pool(), deadline, stats_.accepted());
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     EXPECT_TRUE(report->ok()) << report->to_string();
     EXPECT_EQ(platform_->unexpected_exits(), "");
     EXPECT_LT(stats_.longest_ms(), kLatencyMaxMs);
@@ -142,7 +143,7 @@ class Failover : public ::testing::Test {
         accepted = response.ok() && response->status == 202;
         if (accepted && checks_payment) {
           const std::string id = text_of(response, "/id");
-          EXPECT_TRUE(shop.request("POST", "/v1/orders/" + id + "/payment", "", id).ok());
+          EXPECT_OK(shop.request("POST", "/v1/orders/" + id + "/payment", "", id));
         }
         next += std::chrono::milliseconds(kOrderEveryMs);  // Paces the load.
         std::this_thread::sleep_until(next);
@@ -194,12 +195,12 @@ class Failover : public ::testing::Test {
 
 TEST_F(Failover, CheckoutsResumeAfterPromotionWithoutLosingOrders) {
   const base::SteadyMs killed_ms = clock().steady_ms();
-  ASSERT_TRUE(servers_.kill(TwoServers::kFirst).ok());
+  ASSERT_OK(servers_.kill(TwoServers::kFirst));
   const http::Response books = browse();
   EXPECT_EQ(books.status, 200) << "the catalogue should be served from the cache";
   EXPECT_TRUE(books.headers.has("Age"));
   const absl::Status promoted = servers_.promote(TwoServers::kSecond);
-  ASSERT_TRUE(promoted.ok()) << promoted;
+  ASSERT_OK(promoted);
   const base::SteadyMs promoted_ms = clock().steady_ms();
   ASSERT_TRUE(wait_for_new_sales(1, kRecoveryMaxMs)) << stats_.error_summary();
   std::printf("promoted after %ld ms, the next order completed %ld ms later\n",
@@ -210,9 +211,9 @@ TEST_F(Failover, CheckoutsResumeAfterPromotionWithoutLosingOrders) {
 
   // The old primary rejoins as the standby of the new one.
   const absl::Status rejoined = servers_.rejoin(TwoServers::kFirst);
-  ASSERT_TRUE(rejoined.ok()) << rejoined;
+  ASSERT_OK(rejoined);
   const absl::Status confirmed = servers_.set_synchronous_replication(TwoServers::kSecond, true);
-  ASSERT_TRUE(confirmed.ok()) << confirmed;
+  ASSERT_OK(confirmed);
   const auto deadline = base::Deadline::after(clock(), 20'000);
   while (readiness().find("one_server") != std::string::npos)
     ASSERT_FALSE(deadline.passed(clock()));

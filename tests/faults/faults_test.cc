@@ -23,6 +23,7 @@
 #include "running_platform.h"
 #include "tests/chaos/executor_cluster.h"
 #include "tests/chaos/retrying_client.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::faults {
 namespace {
@@ -135,9 +136,9 @@ class FaultMatrix : public integration::RunningPlatform,
 
   static void run_sql(const std::string& sql) {
     const auto connection = platform().pool().acquire(within(kStateTimeoutMs));
-    ASSERT_TRUE(connection.ok()) << connection.status();
+    ASSERT_OK(connection);
     const absl::Status status = (*connection)->run(sql, within(kStateTimeoutMs));
-    ASSERT_TRUE(status.ok()) << status;
+    ASSERT_OK(status);
   }
 
   // Only the first case requests a quote, because the others start while the platform recovers.
@@ -171,7 +172,7 @@ class FaultMatrix : public integration::RunningPlatform,
 
   void kill(bool permanently) {
     if (permanently) platform().suspend_restart(target_.service);
-    EXPECT_TRUE(platform().kill_service(target_.service).ok());
+    EXPECT_OK(platform().kill_service(target_.service));
   }
   void cut_off_database(base::DurationMs duration_ms) {
     injector().begin_outage(duration_ms);
@@ -259,7 +260,7 @@ class FaultMatrix : public integration::RunningPlatform,
     platform().network().close_connections(target_.service);
     platform().allow_restart(target_.service);
     if (GetParam().component == "provider") {
-      EXPECT_TRUE(platform().pool().query(kClearProviderFaults, {}, within(kStateTimeoutMs)).ok());
+      EXPECT_OK(platform().pool().query(kClearProviderFaults, {}, within(kStateTimeoutMs)));
     }
     target_ = {};
   }
@@ -276,7 +277,7 @@ class FaultMatrix : public integration::RunningPlatform,
     }
     chaos::ExecutorCluster cluster(platform().endpoints(), platform().clock(), platform().random());
     const absl::Status healthy = cluster.wait_healthy(within(kRecoveryTimeoutMs));
-    ASSERT_TRUE(healthy.ok()) << healthy;
+    ASSERT_OK(healthy);
   }
 
   // Formats a checkout response in the notation of matrix.txt.
@@ -316,10 +317,10 @@ class FaultMatrix : public integration::RunningPlatform,
     if (!order_state().starts_with("needs_attention")) return;
     const platform::Endpoints& endpoints = platform().endpoints();
     auto admin = cli::AdminClient::open({endpoints.http_url(), endpoints.admin_token_file});
-    ASSERT_TRUE(admin.ok()) << admin.status();
+    ASSERT_OK(admin);
     const auto aborted =
         admin->post("/orders/" + order_id() + "/abort", {{"reason", "faults test suite"}}, "");
-    ASSERT_TRUE(aborted.ok()) << aborted.status();
+    ASSERT_OK(aborted);
     EXPECT_TRUE(aborted->ok()) << json::write(aborted->body);
   }
 
@@ -336,7 +337,7 @@ class FaultMatrix : public integration::RunningPlatform,
          !deadline.passed(platform().clock());
          response = ready())
       pause(kPollIntervalMs);
-    ASSERT_TRUE(response.ok()) << response.status();
+    ASSERT_OK(response);
     EXPECT_EQ(response->status, expected ? 200 : 503) << response->body;
   }
 
@@ -372,9 +373,9 @@ class FaultMatrix : public integration::RunningPlatform,
   void expect_audit_passes(const std::vector<std::string>& accepted) {
     const absl::Status drained =
         cli::wait_until_idle(platform().pool(), within(kRecoveryTimeoutMs), accepted);
-    ASSERT_TRUE(drained.ok()) << drained;
+    ASSERT_OK(drained);
     const auto report = cli::audit(platform().pool(), within(kRecoveryTimeoutMs), accepted);
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     EXPECT_TRUE(report->ok()) << report->to_string();
     const std::vector<std::string> ends = absl::StrSplit(platform().unexpected_exits(), '\n');
     for (const std::string& end : ends)
@@ -409,7 +410,7 @@ TEST_P(FaultMatrix, ResponseOrderStateAndLogMatchMatrix) {
   if (declined) absl::StrReplaceAll({{"pm_card_visa", "pm_card_mastercard"}}, &body);
   chaos::RetryingClient client(platform().endpoints(), platform().clock(), platform().random());
   const auto bought = client.buy(body, key, within(kRecoveryTimeoutMs));
-  ASSERT_TRUE(bought.ok()) << bought.status();
+  ASSERT_OK(bought);
   EXPECT_EQ(bought->response.status, 202) << bought->response.body;
   EXPECT_EQ(bought->missing_retry_hints, 0) << "retryable errors without retry hints";
   ASSERT_NO_FATAL_FAILURE(abort_if_needs_attention());

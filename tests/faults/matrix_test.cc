@@ -7,6 +7,8 @@
 #include <set>
 #include <sstream>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::faults {
 namespace {
 
@@ -19,7 +21,7 @@ std::string read(const std::string& file) {
 
 std::vector<Cell> matrix() {
   const auto cells = read_matrix(read("tests/faults/matrix.txt"));
-  EXPECT_TRUE(cells.ok()) << cells.status();
+  EXPECT_OK(cells);
   return cells.value_or(std::vector<Cell>());
 }
 
@@ -38,7 +40,7 @@ TEST(MatrixFile, RejectsMissingColumnAndUnknownFault) {
   EXPECT_FALSE(read_matrix("fraud  typo  202  completed  completed  call_failed").ok());
   const auto cells =
       read_matrix("# a comment\n\nfraud   down  202  completed  none  call_failed peer=x");
-  ASSERT_TRUE(cells.ok()) << cells.status();
+  ASSERT_OK(cells);
   EXPECT_EQ(cells->at(0).log, "call_failed peer=x");
 }
 

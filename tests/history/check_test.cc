@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::history {
 namespace {
 
@@ -18,7 +20,7 @@ History load_history(const std::string& name) {
   std::ifstream file(kData / (name + ".jsonl"));
   EXPECT_TRUE(file) << name;
   const auto history = read_history(file);
-  EXPECT_TRUE(history.ok()) << history.status();
+  EXPECT_OK(history);
   return history.value_or(History());
 }
 

@@ -4,6 +4,8 @@
 
 #include <sstream>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::history {
 namespace {
 
@@ -37,7 +39,7 @@ TEST(HistoryFile, OperationsRoundTrip) {
   std::string text;
   for (const Operation& operation : operations) text += format_operation("ord_1", operation) + "\n";
   const auto history = read(text);
-  ASSERT_TRUE(history.ok()) << history.status();
+  ASSERT_OK(history);
   EXPECT_EQ(history->operations, operations.size());
   EXPECT_EQ(history->orders.at("ord_1"), operations);
   EXPECT_EQ(
@@ -68,7 +70,7 @@ TEST(HistoryFile, ErrorNamesLineAndField) {
 TEST(HistoryFile, RejectsEmptyAndOversizedHistories) {
   EXPECT_EQ(read("").status().message(), "the history is empty");
   const std::string three = std::string(kLine) + "\n" + kLine + "\n" + kLine;
-  EXPECT_TRUE(read(three, 3).ok());
+  EXPECT_OK(read(three, 3));
   EXPECT_TRUE(absl::IsResourceExhausted(read(three, 2).status()));
 }
 

@@ -4,6 +4,7 @@
 
 #include "http/client.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -22,7 +23,7 @@ class CardTesting : public RunningPlatform {
                           cli::checkout_body(shopper, {kPlenty.id, 1}), within(30'000));
   }
   int status_of(const absl::StatusOr<http::Response>& response) {
-    EXPECT_TRUE(response.ok()) << response.status();
+    EXPECT_OK(response);
     return response.ok() ? response->status : 0;
   }
   // Returns the number of stored attempts of the network that has the most.
@@ -31,7 +32,7 @@ class CardTesting : public RunningPlatform {
         {"SELECT coalesce(max(n), 0) AS n FROM"
          " (SELECT count(*) AS n FROM fraud.attempt GROUP BY network) AS by_network"},
         {}, within(10'000));
-    EXPECT_TRUE(rows.ok()) << rows.status();
+    EXPECT_OK(rows);
     return rows.ok() ? rows->row_or_die().int64("n") : -1;
   }
 };
@@ -58,8 +59,8 @@ TEST_F(CardTesting, BlocksAttackerAcrossRestartAndAcceptsOtherShoppers) {
   }
   ASSERT_GE(stored_attempts(), kCardsToBlock);
   EXPECT_EQ(status_of(checkout_from("203.0.113.66", shopper())), 422) << "a valid card";
-  ASSERT_TRUE(platform().kill_service("fraud").ok());
-  ASSERT_TRUE(platform().wait_ready("fraud").ok());
+  ASSERT_OK(platform().kill_service("fraud"));
+  ASSERT_OK(platform().wait_ready("fraud"));
   // The orchestrator's circuit breaker may still be open. Until it allows a call, orders are
   // decided by the amount-based fallback.
   int status = 0;

@@ -14,6 +14,7 @@
 #include "http/client.h"
 #include "platform/os/ports.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -101,7 +102,7 @@ class TwoCheckers : public RunningPlatform {
 
   static postgres::Result sql(const std::string& text) {
     auto rows = platform().pool().query({text}, {}, within(10'000));
-    EXPECT_TRUE(rows.ok()) << rows.status();
+    EXPECT_OK(rows);
     return rows.ok() ? *std::move(rows) : postgres::Result();
   }
   // Returns the sum of a metric over all its series, or only over those that contain `label`.
@@ -111,7 +112,7 @@ class TwoCheckers : public RunningPlatform {
                                             platform::kMetricsPortOffset);
     http::Client client("127.0.0.1", port, platform().clock());
     const auto page = client.request("GET", "/metrics", {}, "", within(5'000));
-    EXPECT_TRUE(page.ok()) << page.status();
+    EXPECT_OK(page);
     if (!page.ok()) return -1;
     int64_t sum = 0;
     std::istringstream lines(page->body);
@@ -158,9 +159,9 @@ TEST_F(TwoCheckers, CheckoutsContinueWhileInstancesAreKilledAndFrozen) {
   EXPECT_EQ(count_orders_by_instance(baseline).size(), std::size(kInstances));
 
   for (const std::string victim : {"verification-1", "fraud-2"}) {
-    ASSERT_TRUE(platform().kill_service(victim).ok());
+    ASSERT_OK(platform().kill_service(victim));
     EXPECT_TRUE(buyers.wait_for_responses(25));
-    ASSERT_TRUE(platform().wait_ready(victim).ok());
+    ASSERT_OK(platform().wait_ready(victim));
   }
   for (const std::string victim : {"verification-1", "fraud-2"}) {
     const pid_t pid = platform().view(victim).pid;

@@ -9,6 +9,7 @@
 #include "eventually.h"
 #include "postgres/decode.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -145,9 +146,9 @@ class DamagedRows : public ::testing::Test {
   void read_order_everywhere() {
     for (const char* suffix : {"", "/timeline", "/receipt", "/fulfilment"}) {
       EXPECT_NE(admin("/orders/" + id_ + suffix).status, 0) << suffix;
-      EXPECT_TRUE(shop_->request("GET", "/v1/orders/" + id_ + suffix, "", id_).ok()) << suffix;
+      EXPECT_OK(shop_->request("GET", "/v1/orders/" + id_ + suffix, "", id_)) << suffix;
     }
-    EXPECT_TRUE(shop_->checkout(body_, key_).ok());
+    EXPECT_OK(shop_->checkout(body_, key_));
     EXPECT_NE(admin(kSalesExport).status, 0);
     EXPECT_THAT(admin("/orders?q=" + id_).body, HasSubstr("\"id\":\"" + id_));
     for (const char* list : {"/tasks", "/changes", "/messages"})
@@ -220,7 +221,7 @@ TEST_F(DamagedRows, OtherOrdersAreSoldAndPackedWhicheverColumnIsDamaged) {
             .value();
     if (originals.empty() || !apply(damage, id_)) continue;
     ++applied;
-    EXPECT_TRUE(sql("SELECT orders.request_refund_sync($1)", {id_}).ok());
+    EXPECT_OK(sql("SELECT orders.request_refund_sync($1)", {id_}));
     read_order_everywhere();
     sell_and_pack_another_order();
     ASSERT_EQ(platform_->unexpected_exits(), "");
@@ -236,7 +237,7 @@ TEST_F(DamagedRows, WorkersContinueAfterLeasingDamagedOrders) {
     for (const char* state : {"awaiting_payment", "submitting"}) apply(damage, copy_order(state));
   }
   const std::string undamaged_id = copy_order("submitting");
-  ASSERT_TRUE(sql("UPDATE orders.orders SET lease_until = now() WHERE payment_calls = 0").ok());
+  ASSERT_OK(sql("UPDATE orders.orders SET lease_until = now() WHERE payment_calls = 0"));
   EXPECT_TRUE(becomes_empty("SELECT FROM orders.orders WHERE attempt = 1 AND payment_calls = 0"));
   // The copy has no authorisation, so the executor fails it.
   EXPECT_EQ(

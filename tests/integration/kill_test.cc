@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -108,7 +109,7 @@ TEST_P(ServiceKill, ErrorsAreRetryableAndCheckoutsResume) {
   const absl::Status killed = platform().kill_service(victim.service);
   for (std::thread& shopper : shoppers) shopper.join();
   ASSERT_TRUE(busy);
-  ASSERT_TRUE(killed.ok()) << killed;
+  ASSERT_OK(killed);
 
   int unexpected = 0;
   for (const auto& [other, count] : responses.others()) {
@@ -118,12 +119,12 @@ TEST_P(ServiceKill, ErrorsAreRetryableAndCheckoutsResume) {
   EXPECT_EQ(responses.non_retryable(), 0);
   EXPECT_LE(unexpected, kUnexpectedErrorsMax);
   const absl::Status ready = platform().wait_ready(victim.service);
-  EXPECT_TRUE(ready.ok()) << ready;
+  EXPECT_OK(ready);
   EXPECT_GE(responses.accepted().size(), 1u);
   for (const std::string& id : responses.accepted()) {
     EXPECT_EQ(wait_for_outcome(id), "completed") << id;
     const auto captures = shop().capture_count(id);
-    ASSERT_TRUE(captures.ok()) << captures.status();
+    ASSERT_OK(captures);
     EXPECT_EQ(*captures, 1) << id;
   }
   EXPECT_TRUE(order_completes());
@@ -173,12 +174,12 @@ TEST_F(OrchestratorKill, RetryWithSameKeyChargesOnce) {
   }
   const absl::Status killed = platform().kill_service("orchestrator");
   for (std::thread& shopper : shoppers) shopper.join();
-  ASSERT_TRUE(killed.ok()) << killed;
+  ASSERT_OK(killed);
   EXPECT_EQ(std::set(ids.begin(), ids.end()).size(), ids.size());
   for (const std::string& id : ids) {
     EXPECT_EQ(wait_for_outcome(id), "completed") << id;
     const auto captures = shop().capture_count(id);
-    ASSERT_TRUE(captures.ok()) << captures.status();
+    ASSERT_OK(captures);
     EXPECT_EQ(*captures, 1) << id;
   }
 }

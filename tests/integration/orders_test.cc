@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -21,12 +22,12 @@ class Orders : public RunningPlatform {
   }
   int64_t stock(const TestBook& book) {
     const auto stock = shop().available_stock(book.id);
-    EXPECT_TRUE(stock.ok()) << stock.status();
+    EXPECT_OK(stock);
     return stock.value_or(-1);
   }
   int64_t captures(const std::string& order_id) {
     const auto captures = shop().capture_count(order_id);
-    EXPECT_TRUE(captures.ok()) << captures.status();
+    EXPECT_OK(captures);
     return captures.value_or(-1);
   }
   std::string body_of(const cli::Shopper& shopper, const TestBook& book, int quantity) {
@@ -45,7 +46,7 @@ class Orders : public RunningPlatform {
 TEST_F(Orders, ValidOrderCompletesReducesStockAndChargesOnce) {
   const int64_t before = stock(kAlsoPlenty);
   const auto response = checkout(body_of(shopper(), kAlsoPlenty, 2));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   ASSERT_EQ(response->status, 202) << response->body;
   const std::string id = text_of(response, "/id");
   EXPECT_EQ(response->headers.get("Location"), "/v1/orders/" + id);
@@ -68,10 +69,10 @@ TEST_F(Orders, AcceptsEveryCardLengthAndReturnsLastFourDigits) {
     buyer.card_number = cli::make_card_number(platform().random(), card.prefix, card.digits);
     buyer.cvc = card.cvc;
     const auto response = checkout(body_of(buyer, kAlsoPlenty, 1));
-    ASSERT_TRUE(response.ok()) << response.status();
+    ASSERT_OK(response);
     ASSERT_EQ(response->status, 202) << card.prefix << " " << response->body;
     const auto order = shop().wait_for_end(text_of(response, "/id"), within(60'000));
-    ASSERT_TRUE(order.ok()) << order.status();
+    ASSERT_OK(order);
     EXPECT_EQ(cli::text_at(*order, "/status"), "completed") << card.prefix;
     EXPECT_EQ(cli::text_at(*order, "/payment/brand"), card.brand);
     EXPECT_EQ(cli::text_at(*order, "/payment/last4"), buyer.card_number.substr(card.digits - 4));
@@ -80,14 +81,14 @@ TEST_F(Orders, AcceptsEveryCardLengthAndReturnsLastFourDigits) {
 
 TEST_F(Orders, TimelineIsCompleteAndCleanupFinishes) {
   const auto response = checkout(body_of(shopper(), kAlsoPlenty, 1));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   const std::string id = text_of(response, "/id");
   ASSERT_EQ(wait_for_outcome(id), "completed");
   const auto deadline = within(20'000);
   absl::StatusOr<cli::CausalityReport> report;
   do {
     report = check({id});
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     EXPECT_EQ(report->problems, std::vector<std::string>());
   } while (report->complete_count == 0 && !deadline.passed(platform().clock()));
   EXPECT_EQ(report->complete_count, 1u) << "some host's events are missing";
@@ -95,17 +96,17 @@ TEST_F(Orders, TimelineIsCompleteAndCleanupFinishes) {
   for (;;) {
     const auto pending = platform().pool().query(
         {"SELECT order_id FROM orders.cleanup_pending WHERE order_id = $1"}, {id}, deadline);
-    ASSERT_TRUE(pending.ok()) << pending.status();
+    ASSERT_OK(pending);
     if (pending->empty()) break;
   }
 }
 
 TEST_F(Orders, OrderIncludesTotalAndVectorClock) {
   const auto response = checkout(body_of(shopper(), kAlsoPlenty, 3));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   const std::string id = text_of(response, "/id");
   const auto order = shop().wait_for_end(id, within(60'000));
-  ASSERT_TRUE(order.ok()) << order.status();
+  ASSERT_OK(order);
   EXPECT_EQ(order->at_pointer("/totals/items/minor").as_int64(), 3 * kAlsoPlenty.price_minor);
   const json::Object clock = vector_clock_of(id);
   for (const char* host : {"orchestrator-1", "verification", "fraud"}) {
@@ -135,7 +136,7 @@ TEST_F(Orders, InvalidFieldsAreRejectedWithPointerAndHoldNoStock) {
   };
   for (const Case& c : cases) {
     const auto response = checkout(with(good, c.pointer, c.value));
-    ASSERT_TRUE(response.ok()) << response.status();
+    ASSERT_OK(response);
     EXPECT_EQ(response->status, 422) << response->body;
     EXPECT_EQ(text_of(response, "/code"), c.code) << response->body;
     EXPECT_EQ(text_of(response, "/errors/0/pointer"), c.error_pointer) << response->body;
@@ -153,7 +154,7 @@ TEST_F(Orders, SeparateShippingAddressIsAcceptedAndValidated) {
                     {"postal_code", "8000-100"},
                     {"country", "PT"}};
   const auto sent = checkout(with(good, "/shipping_address", gift));
-  ASSERT_TRUE(sent.ok()) << sent.status();
+  ASSERT_OK(sent);
   ASSERT_EQ(sent->status, 202) << sent->body;
   EXPECT_EQ(wait_for_outcome(text_of(sent, "/id")), "completed");
   gift["postal_code"] = "80";
@@ -166,11 +167,11 @@ TEST_F(Orders, RejectsMalformedBodyMissingKeyAndWrongTotal) {
   const std::string good = body_of(shopper(), kAlsoPlenty, 1);
   EXPECT_EQ(text_of(checkout("{"), "/code"), "malformed_json");
   const auto no_key = shop().checkout(good, "");
-  ASSERT_TRUE(no_key.ok()) << no_key.status();
+  ASSERT_OK(no_key);
   EXPECT_EQ(no_key->status, 400) << no_key->body;
   const auto mismatch =
       checkout(with(good, "/expected_total", json::Object{{"currency", "EUR"}, {"minor", 1}}));
-  ASSERT_TRUE(mismatch.ok()) << mismatch.status();
+  ASSERT_OK(mismatch);
   EXPECT_EQ(mismatch->status, 409) << mismatch->body;
   EXPECT_EQ(text_of(mismatch, "/code"), "total_mismatch");
 }
@@ -179,7 +180,7 @@ TEST_F(Orders, CardDeclinedAtCheckoutReturns422) {
   cli::Shopper buyer = shopper();
   buyer.card_number = "4000000000000127";
   const auto response = checkout(body_of(buyer, kAlsoPlenty, 1));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   EXPECT_EQ(response->status, 422) << response->body;
   EXPECT_EQ(text_of(response, "/code"), "card_declined");
 }
@@ -189,7 +190,7 @@ TEST_F(Orders, DeclinedPaymentRejectsOrderAndHoldsNoStock) {
   cli::Shopper buyer = shopper();
   buyer.card_number = "4000000000000002";
   const auto response = checkout(body_of(buyer, kAlsoPlenty, 5));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   ASSERT_EQ(response->status, 202) << response->body;
   const std::string id = text_of(response, "/id");
   EXPECT_EQ(wait_for_outcome(id), "rejected card_declined");
@@ -201,7 +202,7 @@ TEST_F(Orders, FraudulentOrderIsDeclinedWithoutRevealingReason) {
   cli::Shopper buyer = shopper();
   buyer.email = new_key() + "@mailinator.com";
   const auto response = checkout(cli::checkout_body(buyer, {kPlenty.id, 99}, "express"));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   EXPECT_EQ(response->status, 422) << response->body;
   EXPECT_EQ(text_of(response, "/code"), "order_declined");
   EXPECT_EQ(response->body.find("disposable"), std::string::npos) << response->body;
@@ -212,12 +213,12 @@ TEST_F(Orders, OutOfStockIsRejectedAndKeyIsReusableForSmallerQuantity) {
   const std::string key = new_key();
   const cli::Shopper buyer = shopper();
   const auto response = shop().checkout(body_of(buyer, kFifty, static_cast<int>(before) + 1), key);
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   EXPECT_EQ(response->status, 409) << response->body;
   EXPECT_EQ(text_of(response, "/code"), "out_of_stock");
   EXPECT_EQ(text_of(response, "/errors/0/pointer"), "/items/0/quantity");
   const auto fewer = shop().checkout(body_of(buyer, kFifty, 1), key);
-  ASSERT_TRUE(fewer.ok()) << fewer.status();
+  ASSERT_OK(fewer);
   ASSERT_EQ(fewer->status, 202) << fewer->body;
   EXPECT_EQ(wait_for_outcome(text_of(fewer, "/id")), "completed");
   EXPECT_EQ(stock(kFifty), before - 1);
@@ -229,7 +230,7 @@ TEST_F(Orders, KeyIsReusableWithAnotherCardAfterDecline) {
   const std::string key = new_key();
   ada.card_number = "4000000000000002";
   const auto declined = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
-  ASSERT_TRUE(declined.ok()) << declined.status();
+  ASSERT_OK(declined);
   ASSERT_EQ(declined->status, 202) << declined->body;
   EXPECT_EQ(wait_for_outcome(text_of(declined, "/id")), "rejected card_declined");
   // The request's fingerprint has only the brand and last digits (docs/protocol.md C2), so a random
@@ -238,7 +239,7 @@ TEST_F(Orders, KeyIsReusableWithAnotherCardAfterDecline) {
   expect_same_order(shop().checkout(body_of(ada, kAlsoPlenty, 1), key), declined);
   ada.card_number = cli::make_card_number(platform().random(), "555501");
   const auto paid = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
-  ASSERT_TRUE(paid.ok()) << paid.status();
+  ASSERT_OK(paid);
   ASSERT_EQ(paid->status, 202) << paid->body;
   EXPECT_EQ(wait_for_outcome(text_of(paid, "/id")), "completed");
 }
@@ -255,7 +256,7 @@ TEST_F(Orders, RepeatedKeyCreatesOneOrderAndReplaysResponse) {
   EXPECT_EQ(second->headers.get("Idempotency-Replayed"), "true");
   EXPECT_EQ(wait_for_outcome(text_of(first, "/id")), "completed");
   const auto third = shop().checkout(body, key);
-  ASSERT_TRUE(third.ok()) << third.status();
+  ASSERT_OK(third);
   expect_same_order(third, first);
   EXPECT_EQ(text_of(first, "/status"), "accepted");
   EXPECT_EQ(text_of(third, "/status"), "completed");
@@ -266,11 +267,11 @@ TEST_F(Orders, KeyReuseWithDifferentRequestIsRejected) {
   const cli::Shopper ada = shopper();
   const std::string key = new_key();
   const auto first = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
-  ASSERT_TRUE(first.ok()) << first.status();
+  ASSERT_OK(first);
   ASSERT_EQ(first->status, 202) << first->body;
   EXPECT_EQ(wait_for_outcome(text_of(first, "/id")), "completed");
   const auto other = shop().checkout(body_of(ada, kAlsoPlenty, 2), key);
-  ASSERT_TRUE(other.ok()) << other.status();
+  ASSERT_OK(other);
   EXPECT_EQ(other->status, 422) << other->body;
   EXPECT_EQ(text_of(other, "/code"), "key_reused");
 }
@@ -319,13 +320,13 @@ TEST_F(Orders, ConcurrentOrdersSellExactlyTheAvailableStock) {
 TEST_F(Orders, CardNumberIsNotLoggedOrStoredInPlainText) {
   const cli::Shopper buyer = shopper();
   const auto response = checkout(body_of(buyer, kAlsoPlenty, 1));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   ASSERT_EQ(response->status, 202) << response->body;
   ASSERT_EQ(wait_for_outcome(text_of(response, "/id")), "completed");
   EXPECT_EQ(platform().combined_output().find(buyer.card_number), std::string::npos);
   auto connection = postgres::Connection::open(platform().endpoints().database, platform().clock(),
                                                within(10'000));
-  ASSERT_TRUE(connection.ok()) << connection.status();
+  ASSERT_OK(connection);
   const absl::Status search =
       (*connection)
           ->run(
@@ -339,7 +340,7 @@ TEST_F(Orders, CardNumberIsNotLoggedOrStoredInPlainText) {
                   "IF found > 0 THEN RAISE EXCEPTION 'a card number in %.%', place.schemaname, "
                   "place.tablename; END IF; END LOOP; END $$",
               within(20'000));
-  EXPECT_TRUE(search.ok()) << search;
+  EXPECT_OK(search);
 }
 
 }  // namespace

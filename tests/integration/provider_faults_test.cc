@@ -11,6 +11,7 @@
 #include "cli/audit/audit.h"
 #include "payment/sandbox.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -130,7 +131,7 @@ class ProviderFaults : public RunningPlatform {
   }
   void execute(postgres::Statement statement, std::vector<postgres::Param> params) {
     const auto result = platform().pool().query(statement, std::move(params), within(10'000));
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
   }
   void arm(const std::string& id, const std::string& step, const std::string& kind) {
     execute({"INSERT INTO sandbox.fault (authorisation, step, kind) VALUES ($1, $2, $3)"},
@@ -154,7 +155,7 @@ TEST_F(ProviderFaults, EveryScenarioCardHasDocumentedOutcome) {
     buyer.card_number = scenario.card;
     const auto response =
         shop().checkout(cli::checkout_body(buyer, {kAlsoPlenty.id, 1}), new_key());
-    ASSERT_TRUE(response.ok()) << response.status();
+    ASSERT_OK(response);
     ASSERT_EQ(response->status, 202) << scenario.card << " " << response->body;
     const std::string id = text_of(response, "/id");
     placed[id] = &scenario;
@@ -170,7 +171,7 @@ TEST_F(ProviderFaults, EveryScenarioCardHasDocumentedOutcome) {
                       platform().clock());
   ASSERT_EQ(cli::wait_until_idle(pool, within(20'000)), absl::OkStatus());
   const auto report = cli::audit(pool, within(20'000), accepted);
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_TRUE(report->ok()) << report->to_string();
   EXPECT_EQ(platform().unexpected_exits(), "");
 }
@@ -191,7 +192,7 @@ TEST_F(ProviderFaults, ResolvedShortCaptureCompletesAndLimitsRefunds) {
   const std::string id = place_challenged();
   EXPECT_EQ(text_of(admin("POST", id + "/resolve"), "/errors/0/code"), "nothing_to_resolve");
   arm(id, "capture", "other_amount");
-  ASSERT_TRUE(check_payment(id, R"({"sandbox_challenge": "passed"})").ok());
+  ASSERT_OK(check_payment(id, R"({"sandbox_challenge": "passed"})"));
   EXPECT_THAT(resolve(id, "capture_differs", "completed"),
               ::testing::ElementsAre(total_of(id) - 1, 0, 1));
   EXPECT_EQ(refund_all(id), total_of(id) - 1);

@@ -14,6 +14,7 @@
 #include "running_platform.h"
 #include "tests/chaos/executor_cluster.h"
 #include "tests/chaos/retrying_client.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -101,15 +102,15 @@ class Races : public RunningPlatform {
   // Waits until no order is in flight, then checks that the audit passes.
   static void expect_audit_passes(const std::vector<std::string>& accepted) {
     const absl::Status idle = cli::wait_until_idle(platform().pool(), within(kIdleTimeoutMs));
-    ASSERT_TRUE(idle.ok()) << idle;
+    ASSERT_OK(idle);
     const auto report = cli::audit(platform().pool(), within(30'000), accepted);
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     EXPECT_TRUE(report->ok()) << report->to_string();
   }
   // Returns one of the audit's counts, such as "orders completed", or 0 if it is absent.
   static int64_t audit_count(const std::string& name) {
     const auto report = cli::audit(platform().pool(), within(30'000));
-    EXPECT_TRUE(report.ok()) << report.status();
+    EXPECT_OK(report);
     const auto found = report.ok() ? report->counts.find(name) : decltype(report->counts.end()){};
     return report.ok() && found != report->counts.end() ? found->second : 0;
   }
@@ -132,7 +133,7 @@ class Races : public RunningPlatform {
   static void kill_after(int ms, const std::string& victim) {
     std::this_thread::sleep_for(std::chrono::milliseconds(ms));
     const absl::Status killed = platform().kill_service(victim);
-    EXPECT_TRUE(killed.ok()) << killed;
+    EXPECT_OK(killed);
   }
   // Kills the process that `pick_victim` returns, at a different stage of the order in each round.
   void expect_one_order_per_key_with_kill(const std::function<std::string()>& pick_victim) {
@@ -144,7 +145,7 @@ class Races : public RunningPlatform {
       Results results;
       run_concurrently(one_key(kClients), results, [&] { kill_after(after_ms, victim); });
       expect_one_order(results, before, captures);
-      ASSERT_TRUE(platform().wait_ready(victim).ok());
+      ASSERT_OK(platform().wait_ready(victim));
     }
   }
   static void expect_one_order(const Results& results, int64_t completed_before,
@@ -159,7 +160,7 @@ class Races : public RunningPlatform {
   }
   void expect_no_oversell(const std::function<void()>& meanwhile = [] {}) {
     const auto copies = shop().available_stock(kFifty.id);
-    ASSERT_TRUE(copies.ok()) << copies.status();
+    ASSERT_OK(copies);
     ASSERT_EQ(*copies, 50);
     Results results;
     run_concurrently(distinct_buyers(500, kFifty), results, meanwhile);
@@ -177,7 +178,7 @@ class Races : public RunningPlatform {
   static void expect_nothing_held() {
     const auto held = platform().pool().query(
         {"SELECT coalesce(sum(held), 0)::bigint AS held FROM inventory.stock"}, {}, within(10'000));
-    ASSERT_TRUE(held.ok()) << held.status();
+    ASSERT_OK(held);
     EXPECT_EQ(held->row_or_die().int64("held"), 0);
     EXPECT_EQ(audit_count("payments prepared"), 0);
     EXPECT_EQ(audit_count("payments preparing"), 0);
@@ -241,15 +242,15 @@ TEST_F(TwoOrchestrators, OrderIsVisibleOnBothOrchestrators) {
     const std::string body = cli::checkout_body(shopper(), {kAlsoPlenty.id, 1});
     const std::string key = new_key();
     const auto response = shop().checkout(body, key);
-    ASSERT_TRUE(response.ok()) << response.status();
+    ASSERT_OK(response);
     ASSERT_EQ(response->status, 202) << response->body;
     const auto replay = other.checkout(body, key);
-    ASSERT_TRUE(replay.ok()) << replay.status();
+    ASSERT_OK(replay);
     expect_same_order(replay, response);
     EXPECT_EQ(replay->headers.get("Idempotency-Replayed"), "true");
     const base::SteadyMs sent_ms = platform().clock().steady_ms();
     const auto end = other.order(text_of(response, "/id"), within(10'000));
-    ASSERT_TRUE(end.ok()) << end.status();
+    ASSERT_OK(end);
     EXPECT_EQ(cli::text_at(*end, "/status"), "completed") << "one long poll should be enough";
     EXPECT_LT(platform().clock().steady_ms() - sent_ms, 4'000)
         << "the long poll should be notified, not time out";

@@ -5,6 +5,7 @@
 #include "eventually.h"
 #include "http/client.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -66,11 +67,11 @@ TEST_F(Recommendations, CoPurchasesAreSuggestedOnEveryEndpoint) {
   for (int i = 0; i < kCustomers; ++i) {
     const cli::Shopper one = shopper();
     const auto first = buy(one, kPlenty, "");
-    ASSERT_TRUE(first.ok()) << first.status();
+    ASSERT_OK(first);
     ASSERT_EQ(first->status, 202) << first->body;
     token = text_of(first, "/customer_token");
     const auto second = buy(one, kAlsoPlenty, token);
-    ASSERT_TRUE(second.ok()) << second.status();
+    ASSERT_OK(second);
     ASSERT_EQ(second->status, 202) << second->body;
     EXPECT_EQ(wait_for_outcome(text_of(first, "/id")), "completed");
     EXPECT_EQ(wait_for_outcome(text_of(second, "/id")), "completed");
@@ -106,7 +107,7 @@ TEST_F(Recommendations, CoPurchasesAreSuggestedOnEveryEndpoint) {
   // Books that the customer has bought and sold-out books are never suggested.
   EXPECT_TRUE(entry(get(page, token), "/items", kAlsoPlenty).is_null());
   const auto theirs = get("/v1/customers/me/recommendations?limit=20", token);
-  ASSERT_TRUE(theirs.ok()) << theirs.status();
+  ASSERT_OK(theirs);
   for (const TestBook& book : {kPlenty, kAlsoPlenty, kSoldOut}) {
     EXPECT_TRUE(entry(theirs, "/items", book).is_null()) << book.id;
   }
@@ -116,7 +117,7 @@ TEST_F(Recommendations, CoPurchasesAreSuggestedOnEveryEndpoint) {
 TEST_F(Recommendations, RequireValidCustomerToken) {
   for (const char* token : {"", "v1.cus_00000000000000000000000000.9999999999.00"}) {
     const auto response = get("/v1/customers/me/recommendations", token);
-    ASSERT_TRUE(response.ok()) << response.status();
+    ASSERT_OK(response);
     EXPECT_EQ(response->status, 401) << response->body;
     EXPECT_NE(response->headers.get("WWW-Authenticate"), "");
   }

@@ -10,6 +10,7 @@
 #include "eventually.h"
 #include "platform/os/ports.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -31,7 +32,7 @@ class Responses : public RunningPlatform {
     platform().enforce_contract(client);
     if (!body.empty()) headers.set("Content-Type", "application/json");
     const auto response = client.request(method, target, headers, body, within(20'000));
-    EXPECT_TRUE(response.ok()) << response.status();
+    EXPECT_OK(response);
     return response.value_or(http::Response{.status = 0});
   }
 

@@ -10,6 +10,7 @@
 #include "payment/vault.h"
 #include "platform/state/state_dir.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -20,7 +21,7 @@ class Review : public RunningPlatform {
     RunningPlatform::SetUp();
     if (IsSkipped()) return;
     auto token = base::read_file(platform().endpoints().admin_token_file);
-    ASSERT_TRUE(token.ok()) << token.status();
+    ASSERT_OK(token);
     token_ = token->substr(0, 64);
   }
 
@@ -54,7 +55,7 @@ class Review : public RunningPlatform {
     const auto rows = platform().pool().query(
         {"SELECT count(*) AS n FROM payment.vault WHERE order_id = $1 AND decline_code IS NULL"},
         {id}, within(10'000));
-    EXPECT_TRUE(rows.ok()) << rows.status();
+    EXPECT_OK(rows);
     return rows.ok() ? rows->row_or_die().int64("n") : -1;
   }
 
@@ -69,16 +70,16 @@ TEST_F(Review, ApprovedOrderExecutesOnceAndReplaysOriginalResponse) {
   EXPECT_EQ(captures(id), 0);
   EXPECT_EQ(cards_of(id), 1) << "the card should stay in the vault during review";
   const auto listed = admin("GET", "?state=in_review");
-  ASSERT_TRUE(listed.ok()) << listed.status();
+  ASSERT_OK(listed);
   EXPECT_NE(listed->body.find(id), std::string::npos) << listed->body;
 
   const auto approved = admin("POST", "/" + id + "/approve", "{}");
-  ASSERT_TRUE(approved.ok()) << approved.status();
+  ASSERT_OK(approved);
   EXPECT_EQ(approved->status, 200) << approved->body;
   EXPECT_EQ(wait_for_outcome(id), "completed");
   EXPECT_EQ(captures(id), 1);
   const auto again = shop().checkout(body, key);
-  ASSERT_TRUE(again.ok()) << again.status();
+  ASSERT_OK(again);
   expect_same_order(again, first);
   EXPECT_EQ(again->headers.get("Idempotency-Replayed"), "true");
 }
@@ -88,7 +89,7 @@ TEST_F(Review, DeclinedOrderIsNotChargedAndWakesLongPoll) {
   http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
   platform().enforce_contract(client);
   const auto seen = client.request("GET", "/v1/orders/" + id, {}, "", within(20'000));
-  ASSERT_TRUE(seen.ok()) << seen.status();
+  ASSERT_OK(seen);
   std::string polled_status;
   std::thread shopper([&, etag = std::string(seen->headers.get("ETag"))] {
     polled_status = text_of(
@@ -98,7 +99,7 @@ TEST_F(Review, DeclinedOrderIsNotChargedAndWakesLongPoll) {
   });
   const auto declined = admin("POST", "/" + id + "/decline", R"({"reason":"a known thief"})");
   shopper.join();
-  ASSERT_TRUE(declined.ok()) << declined.status();
+  ASSERT_OK(declined);
   EXPECT_EQ(declined->status, 200) << declined->body;
   EXPECT_EQ(polled_status, "rejected");
   EXPECT_EQ(wait_for_outcome(id), "rejected review_declined");
@@ -106,7 +107,7 @@ TEST_F(Review, DeclinedOrderIsNotChargedAndWakesLongPoll) {
   telemetry::Registry metrics;
   payment::VaultSweeper sweeper(platform().pool(), {}, metrics);
   const auto swept = sweeper.sweep(within(20'000));
-  ASSERT_TRUE(swept.ok()) << swept.status();
+  ASSERT_OK(swept);
   EXPECT_EQ(cards_of(id), 0) << "the sweeper should erase the card of a declined order";
 }
 
@@ -114,7 +115,7 @@ TEST_F(Review, SecondDecisionIsRejected) {
   const std::string id = order_in_review();
   EXPECT_EQ(admin("POST", "/" + id + "/decline")->status, 200);
   const auto second = admin("POST", "/" + id + "/approve");
-  ASSERT_TRUE(second.ok()) << second.status();
+  ASSERT_OK(second);
   EXPECT_EQ(second->status, 409) << second->body;
   EXPECT_EQ(text_of(second, "/code"), "not_in_review");
   EXPECT_EQ(state_of(id), "rejected");
@@ -135,7 +136,7 @@ TEST_F(Review, ApprovalSurvivesOrchestratorCrash) {
   const std::string id = order_in_review();
   orders::Store store(platform().pool());
   const auto order = store.read_review({id}, within(10'000));
-  ASSERT_TRUE(order.ok()) << order.status();
+  ASSERT_OK(order);
   order_executor::v1::SubmitRequest submit;
   submit.set_order_id(id);
   for (const orders::Line& line : order->lines) {
@@ -159,10 +160,10 @@ TEST_F(Review, ApprovalSurvivesOrchestratorCrash) {
       .submit_bytes = submit.SerializeAsString(),
       .accept_before_ms = base::SystemClock().wall_ms() - 1'000};  // Already expired at recovery.
   const absl::Status killed = platform().kill_service("orchestrator");
-  ASSERT_TRUE(killed.ok()) << killed;
+  ASSERT_OK(killed);
   const auto attempt = store.decide_review(approved, within(10'000));
   ASSERT_TRUE(attempt.ok() && attempt->has_value()) << attempt.status();
-  ASSERT_TRUE(platform().wait_ready("orchestrator").ok());
+  ASSERT_OK(platform().wait_ready("orchestrator"));
   EXPECT_EQ(wait_for_outcome(id), "completed");
   EXPECT_EQ(captures(id), 1);
 }

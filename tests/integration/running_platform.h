@@ -12,6 +12,7 @@
 #include "ids/ids.h"
 #include "json/json.h"
 #include "test_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 
@@ -45,7 +46,7 @@ class RunningPlatform : public ::testing::Test {
 
   void SetUp() override {
     if (platform_ == nullptr) GTEST_SKIP() << TestPlatform::reason_to_skip();
-    ASSERT_TRUE(started_.ok()) << started_;
+    ASSERT_OK(started_);
     shop_ = std::make_unique<cli::ShopClient>(platform_->endpoints(), platform_->clock());
     platform_->enforce_contract(*shop_);
   }
@@ -56,10 +57,10 @@ class RunningPlatform : public ::testing::Test {
     std::vector<std::string> ids;
     const auto rows = platform_->pool().query(
         {"SELECT order_id FROM orders.orders WHERE state <> 'received'"}, {}, within(10'000));
-    ASSERT_TRUE(rows.ok()) << rows.status();
+    ASSERT_OK(rows);
     for (const postgres::Row& row : rows->rows_or_die()) ids.push_back(row.text("order_id"));
     const auto report = check(ids);
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     for (const std::string& problem : report->problems) ADD_FAILURE() << problem;
   }
   static absl::StatusOr<cli::CausalityReport> check(const std::vector<std::string>& order_ids) {

@@ -9,6 +9,7 @@
 #include "rpc/client.h"
 #include "rpc/transport.h"
 #include "running_platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::integration {
 namespace {
@@ -40,7 +41,7 @@ class Tls : public RunningPlatform {
 
 TEST_F(Tls, OrderCompletes) {
   const auto response = shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   ASSERT_EQ(response->status, 202) << response->body;
   EXPECT_EQ(wait_for_outcome(text_of(response, "/id")), "completed");
 }

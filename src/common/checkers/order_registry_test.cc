@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tests/fakes/base/fake_clock.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::checkers {
 namespace {
@@ -29,13 +30,13 @@ class OrderRegistryTest : public ::testing::Test {
   }
   OrderRegistry::Sealed seal(const std::string& order_id, uint32_t attempt = 1) {
     auto sealed = registry_.seal(order_id, attempt, {});
-    EXPECT_TRUE(sealed.ok()) << sealed.status();
+    EXPECT_OK(sealed);
     return sealed.value_or(OrderRegistry::Sealed{});
   }
   ClearResult clear(const std::string& order_id, const causality::VectorClock& final,
                     uint32_t attempt = 1) {
     auto cleared = registry_.clear(order_id, attempt, final);
-    EXPECT_TRUE(cleared.ok()) << cleared.status();
+    EXPECT_OK(cleared);
     return cleared.ok() ? cleared->outcome : ClearResult::kConflict;
   }
 
@@ -47,16 +48,16 @@ class OrderRegistryTest : public ::testing::Test {
 
 TEST_F(OrderRegistryTest, OnlyInitCreatesState) {
   EXPECT_EQ(registry_.begin("o1", {1, 0}).status().code(), absl::StatusCode::kFailedPrecondition);
-  ASSERT_TRUE(init("o1").ok());
+  ASSERT_OK(init("o1"));
   EXPECT_TRUE(accepts_call("o1"));
   EXPECT_FALSE(accepts_call("o1", {2, 0})) << "epoch 2 was not initialised";
 }
 
 TEST_F(OrderRegistryTest, InitReplacesEarlierEpochAndRejectsStaleEpoch) {
-  ASSERT_TRUE(init("o1", {1, 1}).ok());
+  ASSERT_OK(init("o1", {1, 1}));
   EXPECT_FALSE(init("o1", {1, 1}).ok());
   EXPECT_FALSE(init("o1", {1, 0}).ok());
-  ASSERT_TRUE(init("o1", {2, 0}).ok());
+  ASSERT_OK(init("o1", {2, 0}));
   EXPECT_FALSE(accepts_call("o1", {1, 1}));
   EXPECT_EQ(dropped_, std::vector<std::string>{"o1/1/1"});
 }
@@ -70,8 +71,7 @@ TEST_F(OrderRegistryTest, RestartWithinAttemptUsesNewHostName) {
 
 TEST_F(OrderRegistryTest, RejectsInitIssuedBeforeProcessStartOrTooLongAgo) {
   EXPECT_FALSE(registry_.init("o1", {1, 0}, clock_.wall_ms() - 2).ok());
-  EXPECT_TRUE(registry_.init("o0", {1, 0}, clock_.wall_ms() - 1).ok())
-      << "1 ms is allowed for rounding";
+  EXPECT_OK(registry_.init("o0", {1, 0}, clock_.wall_ms() - 1)) << "1 ms is allowed for rounding";
   const base::WallMs issued_at_ms = clock_.wall_ms();
   clock_.advance(60'001);
   EXPECT_FALSE(registry_.init("o1", {1, 0}, issued_at_ms).ok());
@@ -82,13 +82,13 @@ TEST_F(OrderRegistryTest, InitToleratesWallClockJumps) {
   for (const base::DurationMs jump_ms : {-10'800'000, 10'800'000, 10'800'000}) {
     clock_.jump_wall(jump_ms);
     const std::string order = "o" + std::to_string(clock_.wall_ms());
-    EXPECT_TRUE(registry_.init(order, {1, 0}, clock_.wall_ms()).ok());
+    EXPECT_OK(registry_.init(order, {1, 0}, clock_.wall_ms()));
     EXPECT_FALSE(registry_.init("older", {1, 0}, clock_.wall_ms() - 2).ok());
   }
 }
 
 TEST_F(OrderRegistryTest, ClearLeavesTombstoneUntilItExpires) {
-  ASSERT_TRUE(init("o1").ok());
+  ASSERT_OK(init("o1"));
   const auto sealed = seal("o1");
   ASSERT_EQ(sealed.outcome, SealResult::kSealed);
   EXPECT_EQ(sealed.host, "fraud");
@@ -107,10 +107,10 @@ TEST_F(OrderRegistryTest, ClearLeavesTombstoneUntilItExpires) {
 }
 
 TEST_F(OrderRegistryTest, SealIsBusyUntilCallHandleIsDestroyed) {
-  ASSERT_TRUE(init("o1").ok());
+  ASSERT_OK(init("o1"));
   {
     const auto call = registry_.begin("o1", {1, 0});
-    ASSERT_TRUE(call.ok());
+    ASSERT_OK(call);
     EXPECT_EQ(seal("o1").outcome, SealResult::kBusy);
   }
   EXPECT_EQ(seal("o1").outcome, SealResult::kSealed);
@@ -129,7 +129,7 @@ TEST_F(OrderRegistryTest, SealOfLaterAttemptReturnsNoEventsOfEarlierAttempt) {
 }
 
 TEST_F(OrderRegistryTest, ConflictReturnsLocalClockAndAllowsNewSeal) {
-  ASSERT_TRUE(init("o1").ok());
+  ASSERT_OK(init("o1"));
   const auto sealed = seal("o1");
   const auto conflict = registry_.clear("o1", 1, {});
   ASSERT_EQ(conflict->outcome, ClearResult::kConflict);
@@ -138,26 +138,26 @@ TEST_F(OrderRegistryTest, ConflictReturnsLocalClockAndAllowsNewSeal) {
 }
 
 TEST_F(OrderRegistryTest, RejectsInitAtCapacity) {
-  for (const char* id : {"o1", "o2", "o3"}) ASSERT_TRUE(init(id).ok());
+  for (const char* id : {"o1", "o2", "o3"}) ASSERT_OK(init(id));
   EXPECT_EQ(init("o4").code(), absl::StatusCode::kResourceExhausted);
-  EXPECT_TRUE(init("o3", {2, 0}).ok()) << "an existing order needs no new capacity";
+  EXPECT_OK(init("o3", {2, 0})) << "an existing order needs no new capacity";
 }
 
 TEST_F(OrderRegistryTest, ReservesTombstoneCapacityForEachOrder) {
   for (const char* id : {"a", "b", "c"}) EXPECT_EQ(seal(id).outcome, SealResult::kUnknown);
-  ASSERT_TRUE(init("o1").ok());
-  ASSERT_TRUE(init("o2").ok());
+  ASSERT_OK(init("o1"));
+  ASSERT_OK(init("o2"));
   EXPECT_EQ(init("o3").code(), absl::StatusCode::kResourceExhausted);
   EXPECT_EQ(registry_.seal("d", 1, {}).status().code(), absl::StatusCode::kResourceExhausted);
   EXPECT_EQ(clear("o1", seal("o1").clock), ClearResult::kCleared);
   clock_.advance(30'000);
-  EXPECT_TRUE(init("o3").ok()) << "tombstones have expired";
+  EXPECT_OK(init("o3")) << "tombstones have expired";
 }
 
 TEST_F(OrderRegistryTest, ExpiresIdleStateAfterOneHour) {
-  ASSERT_TRUE(init("o1").ok());
+  ASSERT_OK(init("o1"));
   clock_.advance(3'600'000);
-  ASSERT_TRUE(init("o2").ok());
+  ASSERT_OK(init("o2"));
   EXPECT_EQ(registry_.size(), 1u);
   EXPECT_EQ(registry_.counters().idle, 1u);
   EXPECT_FALSE(accepts_call("o1"));
@@ -184,8 +184,8 @@ TEST_F(OrderRegistryTest, SupportsConcurrentUse) {
   for (int i = 0; i < 50; ++i) {
     const std::string id = "o" + std::to_string(i);
     const auto sealed = registry.seal(id, 1'000, {});
-    ASSERT_TRUE(sealed.ok());
-    ASSERT_TRUE(registry.clear(id, 1'000, sealed->clock).ok());
+    ASSERT_OK(sealed);
+    ASSERT_OK(registry.clear(id, 1'000, sealed->clock));
   }
   EXPECT_EQ(registry.size(), 0u);
 }

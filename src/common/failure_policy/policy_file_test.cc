@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "base/status.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::failure_policy {
 namespace {
@@ -42,7 +43,7 @@ TEST(PolicyFile, BuiltInPolicyHasExpectedValues) {
 TEST(PolicyFile, JsonRoundTrips) {
   const json::Object shown = to_json(built_in_failure_policy());
   const auto again = parse_failure_policy(json::write(shown));
-  ASSERT_TRUE(again.ok()) << again.status();
+  ASSERT_OK(again);
   EXPECT_EQ(json::write(to_json(*again)), json::write(shown));
 }
 

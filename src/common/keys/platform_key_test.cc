@@ -17,6 +17,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/fakes/base/fake_clock.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::keys {
 namespace {
@@ -50,7 +51,7 @@ class PlatformKeyTest : public ::testing::Test {
 TEST_F(PlatformKeyTest, KeyIsCreatedOnceAndOnlyOnRequest) {
   expect_load_error("No such file");
   const auto created = load_platform_key(file_, IfMissing::kCreate);
-  ASSERT_TRUE(created.ok()) << created.status();
+  ASSERT_OK(created);
   EXPECT_EQ(created->find(1)->key.size(), 32u);
   struct stat info {};
   ASSERT_EQ(stat(file_.c_str(), &info), 0);
@@ -95,7 +96,7 @@ TEST_F(PlatformKeyTest, LoadsGroupReadableFileOfRootThroughSymbolicLink) {
   write(std::string(64, 'a'), 0440);
   const std::string link = file_ + ".link";
   std::filesystem::create_symlink(file_, link);
-  EXPECT_TRUE(load_platform_key_file(link).ok());
+  EXPECT_OK(load_platform_key_file(link));
   std::filesystem::remove(link);
 }
 
@@ -128,14 +129,14 @@ class KeyRingTest : public ::testing::Test {
   // Returns the key as another process reads it from the file.
   PlatformKey reloaded() const { return PlatformKey::parse(file_.to_text().reveal()).value(); }
   void rotate() {
-    ASSERT_TRUE(file_.add_version(filled_key('2'), clock_.wall_ms() + kActivationDelayMs).ok());
-    ASSERT_TRUE(ring_.replace(reloaded()).ok());
+    ASSERT_OK(file_.add_version(filled_key('2'), clock_.wall_ms() + kActivationDelayMs));
+    ASSERT_OK(ring_.replace(reloaded()));
   }
   void rotate_and_retire() {
     rotate();
     clock_.advance(kActivationDelayMs);
-    ASSERT_TRUE(file_.retire(1, clock_.wall_ms()).ok());
-    ASSERT_TRUE(ring_.replace(reloaded()).ok());
+    ASSERT_OK(file_.retire(1, clock_.wall_ms()));
+    ASSERT_OK(ring_.replace(reloaded()));
   }
 
   base::FakeClock clock_;
@@ -195,13 +196,13 @@ TEST_F(KeyRingTest, OnlyVersionOlderThanSigningVersionCanBeRetired) {
   for (const uint32_t number : {1, 2, 3}) EXPECT_FALSE(file_.retire(number, clock_.wall_ms()).ok());
   clock_.advance(kActivationDelayMs);
   EXPECT_FALSE(file_.retire(2, clock_.wall_ms()).ok());
-  EXPECT_TRUE(file_.retire(1, clock_.wall_ms()).ok());
+  EXPECT_OK(file_.retire(1, clock_.wall_ms()));
   EXPECT_EQ(file_.signing_version(0).number, 2u) << "a slow clock still finds a version";
 }
 
 TEST_F(KeyRingTest, NumberOfVersionsIsLimited) {
   while (file_.versions().size() < kKeyVersionsMax)
-    ASSERT_TRUE(file_.add_version(filled_key('n'), 0).ok());
+    ASSERT_OK(file_.add_version(filled_key('n'), 0));
   EXPECT_TRUE(absl::IsFailedPrecondition(file_.add_version(filled_key('n'), 0)));
   EXPECT_EQ(reloaded().versions().size(), kKeyVersionsMax);
 }

@@ -5,6 +5,7 @@
 #include "base/bytes.h"
 #include "crypto/hash.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::operators {
 namespace {
@@ -15,7 +16,7 @@ class AccessTest : public ::testing::Test {
  protected:
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
-    ASSERT_TRUE(sql("TRUNCATE operators.token").ok());
+    ASSERT_OK(sql("TRUNCATE operators.token"));
   }
   static postgres::Pool& pool() { return TestDatabase::shared().pool(); }
   static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
@@ -46,14 +47,14 @@ class AccessTest : public ::testing::Test {
 
 TEST_F(AccessTest, CreationAndRevocationApplyAfterNextReadAndAreAudited) {
   Access access = open('a');
-  ASSERT_TRUE(create("monitor", 'm').ok());
+  ASSERT_OK(create("monitor", 'm'));
   EXPECT_TRUE(absl::IsAlreadyExists(create("monitor", 'n')));
-  ASSERT_TRUE(access.synchronize().ok());
+  ASSERT_OK(access.synchronize());
   EXPECT_EQ(verify(access, 'm').value().token.name, "monitor");
 
-  ASSERT_TRUE(revoke_token(pool(), "monitor", "user:test", deadline()).ok());
+  ASSERT_OK(revoke_token(pool(), "monitor", "user:test", deadline()));
   EXPECT_TRUE(absl::IsNotFound(revoke_token(pool(), "monitor", "user:test", deadline())));
-  ASSERT_TRUE(access.synchronize().ok());
+  ASSERT_OK(access.synchronize());
   EXPECT_FALSE(verify(access, 'm'));
   const auto logged = entries({.target = "monitor"});
   ASSERT_EQ(logged.size(), 2U);
@@ -63,47 +64,47 @@ TEST_F(AccessTest, CreationAndRevocationApplyAfterNextReadAndAreAudited) {
 
 TEST_F(AccessTest, NewFileTokenReplacesOldOneWhichStaysRevokedAfterRestart) {
   Access first = open('a'), second = open('b'), restarted = open('a');
-  ASSERT_TRUE(first.start().ok());
+  ASSERT_OK(first.start());
   EXPECT_EQ(verify(first, 'a').value().token.scopes, all_scopes());
-  ASSERT_TRUE(second.start().ok());
-  ASSERT_TRUE(restarted.start().ok());
+  ASSERT_OK(second.start());
+  ASSERT_OK(restarted.start());
   EXPECT_FALSE(verify(restarted, 'a'));
   EXPECT_TRUE(verify(restarted, 'b'));
 }
 
 TEST_F(AccessTest, ReplacedFileTokenRevokesOldOneWithoutRestart) {
   Access access = open('a');
-  ASSERT_TRUE(access.start().ok());
+  ASSERT_OK(access.start());
   access.set_file_token(crypto::Secret(std::string(32, 'b')));
-  ASSERT_TRUE(access.synchronize().ok());
+  ASSERT_OK(access.synchronize());
   EXPECT_FALSE(verify(access, 'a'));
   EXPECT_TRUE(verify(access, 'b'));
 }
 
 TEST_F(AccessTest, SignOutEndsSessionInOtherProcess) {
   Access first = open('a'), second = open('a');
-  ASSERT_TRUE(first.start().ok());
-  ASSERT_TRUE(second.synchronize().ok());
+  ASSERT_OK(first.start());
+  ASSERT_OK(second.synchronize());
   const Session session = first.begin_session();
   const std::string cookie =
       first.authenticator().issue_cookie(verify(first, 'a')->token, session, clock_.wall_ms());
   EXPECT_TRUE(second.authenticator().verify_cookie(cookie, clock_.wall_ms()));
   first.end_session(session);
-  ASSERT_TRUE(first.synchronize().ok());
-  ASSERT_TRUE(second.synchronize().ok());
+  ASSERT_OK(first.synchronize());
+  ASSERT_OK(second.synchronize());
   EXPECT_FALSE(second.authenticator().verify_cookie(cookie, clock_.wall_ms()));
 }
 
 TEST_F(AccessTest, DuringOutageTokensStayValidAndEntriesWait) {
   Access access = open('a');
-  ASSERT_TRUE(create("during-outage", 'm').ok());
-  ASSERT_TRUE(access.synchronize().ok());
-  ASSERT_TRUE(sql("ALTER SCHEMA operators RENAME TO unavailable").ok());
+  ASSERT_OK(create("during-outage", 'm'));
+  ASSERT_OK(access.synchronize());
+  ASSERT_OK(sql("ALTER SCHEMA operators RENAME TO unavailable"));
   access.record({.actor = "token:during-outage", .action = "order.retry", .result = "ok"});
   EXPECT_FALSE(access.synchronize().ok());
   EXPECT_TRUE(verify(access, 'm'));
-  ASSERT_TRUE(sql("ALTER SCHEMA unavailable RENAME TO operators").ok());
-  ASSERT_TRUE(access.synchronize().ok());
+  ASSERT_OK(sql("ALTER SCHEMA unavailable RENAME TO operators"));
+  ASSERT_OK(access.synchronize());
   EXPECT_EQ(entries({.actor = "token:during-outage"}).size(), 1U);
   EXPECT_EQ(access.pending_entries(), 0U);
 }
@@ -114,20 +115,19 @@ TEST_F(AccessTest, StartFailsWithoutDatabase) {
 
 TEST_F(AccessTest, RetriedAppendStoresEntryOnce) {
   const AuditEntry entry{.id = 7, .at_ms = clock_.wall_ms(), .actor = "retried", .result = "ok"};
-  for (int i = 0; i < 2; ++i)
-    ASSERT_TRUE(append_audit_entries(pool(), {&entry, 1}, deadline()).ok());
+  for (int i = 0; i < 2; ++i) ASSERT_OK(append_audit_entries(pool(), {&entry, 1}, deadline()));
   EXPECT_EQ(entries({.actor = "retried"}).size(), 1U);
 }
 
 TEST_F(AccessTest, AuditLogRejectsChangesAndDeletesOnlyEntriesOlderThan400Days) {
-  ASSERT_TRUE(sql("INSERT INTO operators.audit_entry (at, actor, action, target, result) "
-                  "SELECT now() - days * interval '1 day', 'aged', 'a.b', days, 'ok' "
-                  "FROM unnest('{399,401}'::int[]) days")
-                  .ok());
+  ASSERT_OK(
+      sql("INSERT INTO operators.audit_entry (at, actor, action, target, result) "
+          "SELECT now() - days * interval '1 day', 'aged', 'a.b', days, 'ok' "
+          "FROM unnest('{399,401}'::int[]) days"));
   for (const char* change : {"UPDATE operators.audit_entry SET actor = ''",
                              "DELETE FROM operators.audit_entry", "TRUNCATE operators.audit_entry"})
     EXPECT_TRUE(absl::IsPermissionDenied(sql(change))) << change;
-  ASSERT_TRUE(open('a').synchronize().ok());
+  ASSERT_OK(open('a').synchronize());
   const auto kept = entries({.actor = "aged"});
   ASSERT_EQ(kept.size(), 1U);
   EXPECT_EQ(kept[0].target, "399");

@@ -19,6 +19,7 @@
 #include "process/version.h"
 #include "telemetry/metrics.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::process {
 namespace {
@@ -67,7 +68,7 @@ TEST(Process, ParseDisablesCoreDumps) {
 TEST(Process, ServesHealthReadinessAndMetricsOnItsOwnPort) {
   const LoggedPort logged;
   const auto process = make_process();
-  ASSERT_TRUE(process->start().ok());
+  ASSERT_OK(process->start());
   process->metrics().counter("bookstore_test_total", "Test.").increment();
   http::Client client("127.0.0.1", logged.port(), process->clock());
   const auto get = [&](const char* target) {
@@ -157,7 +158,7 @@ TEST(Process, LogsUnknownVariableWithoutItsValue) {
 TEST(Process, SignalDrainsAndExitsWithZero) {
   const LoggedPort logged;
   const auto process = make_process();
-  ASSERT_TRUE(process->start().ok());
+  ASSERT_OK(process->start());
   kill(getpid(), SIGTERM);
   bool drained = false;
   const int exit_code = process->run_until_stopped([&](base::Deadline deadline) {
@@ -179,7 +180,7 @@ TEST(Process, StopFromAnotherThreadExitsWithOne) {
 TEST(Process, WaitUntilIsLiveButNotReadyAndReportsLatestError) {
   const LoggedPort logged;
   const auto process = make_process();
-  ASSERT_TRUE(process->start().ok());
+  ASSERT_OK(process->start());
   int attempts = 0;
   EXPECT_TRUE(process->wait_until("schema", [&] {
     if (++attempts == 1) return absl::UnavailableError("no tables");
@@ -205,7 +206,7 @@ TEST(Process, ShutdownDelayFailsReadinessAndPostponesDrainUntilSecondSignal) {
   setenv("BOOKSTORE_SHUTDOWN_DELAY", "10m", 1);
   const auto process = make_process();
   unsetenv("BOOKSTORE_SHUTDOWN_DELAY");
-  ASSERT_TRUE(process->start().ok());
+  ASSERT_OK(process->start());
   process->set_ready(true);
   std::promise<void> stopping;
   std::atomic<bool> probed = false;

@@ -8,6 +8,7 @@
 
 #include "contracts/methods.h"
 #include "rpc/client.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::rpc {
 namespace {
@@ -29,7 +30,7 @@ class CleanUpTest : public ::testing::Test {
                    });
     add_clean_up(server_, registry_, metrics_);
     const auto port = server_.start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     client_.emplace(
         Client::Config{.peer = "verification", .addresses = {"127.0.0.1:" + std::to_string(*port)}},
         clock_, random_);
@@ -54,7 +55,7 @@ class CleanUpTest : public ::testing::Test {
     order.set_attempt(1);
     order.set_clock(recorder_->send("send Seal").encode());
     auto reply = client_->call_and_wait(clean_up::kSeal, request, options());
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     return reply.ok() && reply->orders_size() == 1 ? reply->orders(0) : clean_up::SealedOrder();
   }
   clean_up::ClearedOrder clear(const VectorClock& final) {
@@ -64,7 +65,7 @@ class CleanUpTest : public ::testing::Test {
     order.set_attempt(1);
     order.set_final_clock(final.encode());
     auto reply = client_->call_and_wait(clean_up::kClear, request, options());
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     return reply.ok() && reply->orders_size() == 1 ? reply->orders(0) : clean_up::ClearedOrder();
   }
 
@@ -80,8 +81,8 @@ class CleanUpTest : public ::testing::Test {
 };
 
 TEST_F(CleanUpTest, SealReturnsEventsAndClearLeavesTombstone) {
-  ASSERT_TRUE(init().ok());
-  ASSERT_TRUE(check().ok());
+  ASSERT_OK(init());
+  ASSERT_OK(check());
   const auto sealed = seal();
   ASSERT_EQ(sealed.outcome(), clean_up::SEAL_OUTCOME_SEALED);
   const auto events = causality::decode_events(sealed.host(), sealed.events());
@@ -103,7 +104,7 @@ TEST_F(CleanUpTest, SealOfUnknownOrderLeavesTombstone) {
 }
 
 TEST_F(CleanUpTest, ClearWithIncompleteClockReturnsConflictAndLocalClock) {
-  ASSERT_TRUE(init().ok());
+  ASSERT_OK(init());
   const auto conflict = clear({});
   ASSERT_EQ(conflict.outcome(), clean_up::CLEAR_OUTCOME_CONFLICT);
   EXPECT_EQ(VectorClock::decode(conflict.clock())->at("verification"), 2u);
@@ -115,8 +116,8 @@ TEST_F(CleanUpTest, SealReturnsBusyWhileCallIsRunning) {
     entered.count_down();
     release.wait();
   };
-  ASSERT_TRUE(init().ok());
-  std::thread running([&] { EXPECT_TRUE(check().ok()); });
+  ASSERT_OK(init());
+  std::thread running([&] { EXPECT_OK(check()); });
   entered.wait();
   EXPECT_EQ(seal().outcome(), clean_up::SEAL_OUTCOME_BUSY);
   release.count_down();

@@ -13,6 +13,7 @@
 #include "contracts/methods.h"
 #include "rpc/client.h"
 #include "rpc/server.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::rpc {
 namespace {
@@ -98,7 +99,7 @@ TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
     return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
   });
   const auto port = server.start();
-  ASSERT_TRUE(port.ok()) << port.status();
+  ASSERT_OK(port);
   const SlowProxy proxy(*port);
   Client client({.peer = "fraud",
                  .addresses = {"127.0.0.1:" + std::to_string(proxy.port())},
@@ -111,7 +112,7 @@ TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
         client.call_and_wait(fraud::kReport, {}, {.deadline = base::Deadline::after(clock, 2'000)})
             .status();
   }
-  EXPECT_TRUE(status.ok()) << status;
+  EXPECT_OK(status);
 }
 
 }  // namespace

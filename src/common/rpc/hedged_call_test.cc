@@ -8,6 +8,7 @@
 #include "resilience/retry_budget.h"
 #include "rpc/client.h"
 #include "rpc/server.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::rpc {
 namespace {
@@ -82,7 +83,7 @@ TEST_F(HedgedCallTest, WaitsForOtherCallWhenOneFails) {
   const std::array calls = {arrived_.take(), arrived_.take()};
   send_reply(calls[0], absl::InternalError("broken"));
   send_reply(calls[1], checked_card());
-  EXPECT_TRUE(result.get().ok());
+  EXPECT_OK(result.get());
 }
 
 TEST_F(HedgedCallTest, CancelEndsBothCalls) {

@@ -10,6 +10,7 @@
 #include "contracts/methods.h"
 #include "rpc/client.h"
 #include "rpc/server.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::rpc {
 namespace {
@@ -75,7 +76,7 @@ class InstancesTest : public ::testing::Test {
 TEST_F(InstancesTest, UnpinnedCallFailsOverToOtherInstance) {
   down_ = 0;
   constexpr int kCalls = 10;  // The retry budget's reserve covers one retry for each.
-  for (int i = 0; i < kCalls; ++i) EXPECT_TRUE(score().ok());
+  for (int i = 0; i < kCalls; ++i) EXPECT_OK(score());
   EXPECT_GT(calls_[0], 0);
   EXPECT_EQ(calls_[1], kCalls);
   EXPECT_EQ(client_->counters(0).failures, static_cast<uint64_t>(calls_[0]));
@@ -90,7 +91,7 @@ TEST_F(InstancesTest, InstanceWithOpenBreakerIsNotChosen) {
   const int calls_before = calls_[1];
   EXPECT_EQ(client_->choose(), good);
   EXPECT_EQ(client_->choose(good), good) << "the avoided instance beats an open breaker";
-  EXPECT_TRUE(score().ok());
+  EXPECT_OK(score());
   EXPECT_EQ(calls_[1], calls_before);
 }
 
@@ -109,7 +110,7 @@ TEST_F(InstancesTest, PinnedCallToUnreachableInstanceIsNotRetried) {
   EXPECT_EQ(client_->counters().retries, 2u) << "the first failure may be transient";
   EXPECT_FALSE(score(stopped).ok());
   EXPECT_EQ(client_->counters().retries, 2u);
-  for (int i = 0; i < 8; ++i) EXPECT_TRUE(score().ok()) << "unpinned calls must fail over";
+  for (int i = 0; i < 8; ++i) EXPECT_OK(score()) << "unpinned calls must fail over";
 }
 
 TEST_F(InstancesTest, MandatoryCallSucceedsIfAllInstancesAreSlow) {

@@ -19,6 +19,7 @@
 #include "telemetry/trace.h"
 #include "tests/fakes/telemetry/captured_log.h"
 #include "tests/fakes/telemetry/captured_spans.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::rpc {
 namespace {
@@ -43,7 +44,7 @@ class RpcTest : public ::testing::Test {
           return check(call);
         });
     const auto port = server_->start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     port_ = *port;
     connect("127.0.0.1:" + std::to_string(port_));
   }
@@ -93,10 +94,10 @@ TEST_F(RpcTest, CallReturnsReplyAndExchangesClocks) {
   });
   const auto begun =
       client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1"));
-  ASSERT_TRUE(begun.ok()) << begun.status();
+  ASSERT_OK(begun);
   const auto reply =
       client_->call_and_wait(verification::kCheckCard, {}, options_for_order("ord_1"));
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_EQ(reply->card_brand(), "visa");
   // The client has two sends and two receives. The server has two of each plus the check event.
   EXPECT_EQ(recorder_->clock().to_json(), R"({"fraud":5, "orchestrator-1":4})");
@@ -216,8 +217,7 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
     while (!call.cancelled() && !deadline.passed(clock_)) std::this_thread::yield();
     return checked_card();
   });
-  ASSERT_TRUE(
-      client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1")).ok());
+  ASSERT_OK(client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1")));
   std::promise<void> ended;
   const auto call = client_->call(verification::kCheckCard, {}, options_for_order("ord_1"),
                                   [&](const auto&) { ended.set_value(); });
@@ -250,11 +250,10 @@ TEST_F(RpcTest, IdempotentCallIsRetriedWithSendEventPerAttempt) {
     if (++attempts < 3) return absl::UnavailableError("not yet");
     return checked_card();
   });
-  ASSERT_TRUE(
-      client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1")).ok());
+  ASSERT_OK(client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1")));
   CallOptions options = options_for_order("ord_1");
   options.idempotent = true;
-  ASSERT_TRUE(client_->call_and_wait(verification::kCheckCard, {}, options).ok());
+  ASSERT_OK(client_->call_and_wait(verification::kCheckCard, {}, options));
   EXPECT_EQ(attempts, 3);
   int sends = 0;
   for (const auto& event : recorder_->events()) sends += event.text == "send CheckCard" ? 1 : 0;
@@ -437,9 +436,9 @@ TEST_F(RpcTest, HealthServiceReflectsServingState) {
                      const GrpcCallbackScope callback_scope;
                      ended.set_value(status);
                    });
-    EXPECT_TRUE(ended.get_future().get().ok());
+    EXPECT_OK(ended.get_future().get());
     grpc::Slice bytes;
-    EXPECT_TRUE(response.DumpToSingleSlice(&bytes).ok());
+    EXPECT_OK(response.DumpToSingleSlice(&bytes));
     return std::string(reinterpret_cast<const char*>(bytes.begin()), bytes.size());
   };
   EXPECT_EQ(check(), std::string("\x08\x01", 2));  // SERVING
@@ -462,7 +461,7 @@ TEST_F(RpcTest, ShutdownLetsRunningCallFinish) {
   std::thread stopping([&] { server_->shutdown(base::Deadline::after(clock_, 10'000)); });
   release.count_down();
   const auto reply = ended.get_future().get();
-  EXPECT_TRUE(reply.ok()) << reply.status();
+  EXPECT_OK(reply);
   stopping.join();
 }
 

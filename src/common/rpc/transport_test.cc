@@ -25,6 +25,7 @@
 #include "rpc/health.h"
 #include "rpc/server.h"
 #include "rpc/tsan_annotations.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::rpc {
 namespace {
@@ -83,7 +84,7 @@ class TransportTest : public ::testing::Test {
     server_->handle(inventory::kCommit, raise_fence);
     server_->handle(inventory::kAbort, raise_fence);
     const auto port = server_->start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     address_ = "127.0.0.1:" + std::to_string(*port);
   }
   void connect(TransportPtr transport, const std::string& expected_role = "executor") {
@@ -148,8 +149,8 @@ TEST_F(TransportTest, ConcurrentFirstConnectionsSucceed) {
 TEST_F(TransportTest, ExecutorRoleMayVoteAndRaiseFence) {
   serve(with_certificate("executor"));
   connect(with_certificate("executor"));
-  EXPECT_TRUE(vote().ok()) << vote();
-  EXPECT_TRUE(raise_fence(7).ok());
+  EXPECT_OK(vote());
+  EXPECT_OK(raise_fence(7));
   EXPECT_GE(votes_, 1);
   EXPECT_EQ(fence_, 7u);
 }
@@ -220,7 +221,7 @@ TEST_F(TransportTest, HealthCheckAcceptsAnyRoleAndVerifiesServerRole) {
   const auto check_health = [&](const std::string& role) {
     return HealthCheck(role, address_, clock_).check(base::Deadline::after(clock_, 5'000));
   };
-  EXPECT_TRUE(check_health("executor").ok()) << check_health("executor");
+  EXPECT_OK(check_health("executor"));
   EXPECT_FALSE(check_health("payment").ok());
   Transport::use(before);
 }
@@ -231,7 +232,7 @@ TEST_F(TransportTest, ClientRejectsServerWithWrongRole) {
   EXPECT_TRUE(absl::IsUnavailable(vote()));
   EXPECT_EQ(votes_, 0);
   connect(with_certificate("executor"), "fraud");
-  EXPECT_TRUE(vote().ok()) << vote();
+  EXPECT_OK(vote());
 }
 
 TEST_F(TransportTest, ReloadsRenewedCertificatesWithoutRestart) {
@@ -249,7 +250,7 @@ TEST_F(TransportTest, ReloadsRenewedCertificatesWithoutRestart) {
   const auto deadline = base::Deadline::after(clock_, 30'000);
   absl::Status voted = vote();
   while (!voted.ok() && !deadline.passed(clock_)) voted = vote();
-  EXPECT_TRUE(voted.ok()) << voted;
+  EXPECT_OK(voted);
   // Certificates of the old authority are no longer accepted.
   const std::string old = write_identity("old.pem", authority_, "executor");
   votes_ = 0;
@@ -261,12 +262,12 @@ TEST_F(TransportTest, PlaintextIsLoopbackOnlyByDefault) {
   const Transport plain(Transport::Plaintext::kOnThisMachine);
   for (const char* own :
        {"127.0.0.1:7201", "127.9.9.9:0", "localhost:7201", "[::1]:7201", "unix:/run/x"})
-    EXPECT_TRUE(plain.allows(own).ok()) << own;
+    EXPECT_OK(plain.allows(own)) << own;
   const Transport unrestricted(Transport::Plaintext::kEverywhere);
   for (const char* other : {"0.0.0.0:7201", "[::]:7201", "10.0.0.5:7201", "[2001:db8::1]:7201",
                             "executor.shop.example:7201", "localhost.example.org:7201"}) {
     EXPECT_TRUE(absl::IsFailedPrecondition(plain.allows(other))) << other;
-    EXPECT_TRUE(unrestricted.allows(other).ok()) << other;
+    EXPECT_OK(unrestricted.allows(other)) << other;
   }
 }
 

@@ -8,6 +8,6 @@ file(CONFIGURE OUTPUT generated/base/build_options.h CONTENT "#cmakedefine BOOKS
 target_include_directories(base PUBLIC "${CMAKE_CURRENT_BINARY_DIR}/generated")
 
 bookstore_test(NAME base_test LABELS fast pure DEPS base EXTERNAL rapidcheck
-  SRCS backoff_test.cc bytes_test.cc clock_test.cc csv_test.cc enum_names_test.cc expiring_map_test.cc file_test.cc ip_address_test.cc concurrency/mailbox_test.cc concurrency/periodic_task_test.cc text/clean_text_test.cc text/grapheme_test.cc text/utf8_test.cc concurrency/batch_writer_test.cc concurrency/lease_worker_test.cc concurrency/worker_pool_test.cc)
+  SRCS backoff_test.cc bytes_test.cc clock_test.cc csv_test.cc enum_names_test.cc expiring_map_test.cc file_test.cc ip_address_test.cc status_test.cc concurrency/mailbox_test.cc concurrency/periodic_task_test.cc text/clean_text_test.cc text/grapheme_test.cc text/utf8_test.cc concurrency/batch_writer_test.cc concurrency/lease_worker_test.cc concurrency/worker_pool_test.cc)
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(base_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")

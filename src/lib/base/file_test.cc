@@ -8,6 +8,7 @@
 
 #include "base/status.h"
 #include "tests/fakes/base/file_call_recorder.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::base {
 namespace {
@@ -28,15 +29,15 @@ class FileTest : public testing::Test {
 
 TEST_F(FileTest, ReadReturnsWrittenBytes) {
   for (const std::string& contents : {std::string(100'000, '\0') + "\r\n\xff", std::string()}) {
-    ASSERT_TRUE(write_file(path_, contents).ok());
+    ASSERT_OK(write_file(path_, contents));
     EXPECT_EQ(read_file(path_).value(), contents);
   }
   EXPECT_EQ(file_count(), 1);
 }
 
 TEST_F(FileTest, ReadAboveLimitFails) {
-  ASSERT_TRUE(write_file(path_, "12345").ok());
-  EXPECT_TRUE(read_file(path_, 5).ok());
+  ASSERT_OK(write_file(path_, "12345"));
+  EXPECT_OK(read_file(path_, 5));
   EXPECT_EQ(read_file(path_, 4).status(),
             absl::InvalidArgumentError("cannot read " + path_.string() + ": larger than 4 bytes"));
   EXPECT_TRUE(absl::IsInvalidArgument(read_file("/dev/zero", 100'000).status()));
@@ -51,33 +52,33 @@ TEST_F(FileTest, ErrorsNamePathAndCause) {
 
 TEST_F(FileTest, OverwriteAppliesNewMode) {
   using std::filesystem::perms;
-  ASSERT_TRUE(write_file(path_, "public").ok());
-  ASSERT_TRUE(write_file(path_, "secret", {.mode = 0600}).ok());
+  ASSERT_OK(write_file(path_, "public"));
+  ASSERT_OK(write_file(path_, "secret", {.mode = 0600}));
   EXPECT_EQ(std::filesystem::status(path_).permissions(), perms::owner_read | perms::owner_write);
 }
 
 TEST_F(FileTest, DurableWriteSyncsFileThenRenamesThenSyncsDirectory) {
   FileCallRecorder recorder;
-  ASSERT_TRUE(write_file(path_, "abc").ok());
+  ASSERT_OK(write_file(path_, "abc"));
   EXPECT_THAT(recorder.calls, testing::ElementsAre("fsync file of 3 bytes", "rename to file",
                                                    "fsync directory " + directory_name_));
 }
 
 TEST_F(FileTest, NonDurableWriteDoesNotSync) {
   FileCallRecorder recorder;
-  ASSERT_TRUE(write_file(path_, "abc", {.durable = false}).ok());
+  ASSERT_OK(write_file(path_, "abc", {.durable = false}));
   EXPECT_THAT(recorder.calls, testing::ElementsAre("rename to file"));
 }
 
 TEST_F(FileTest, WriteWithoutOverwriteKeepsExistingFile) {
-  ASSERT_TRUE(write_file(path_, "first", {.overwrite = false}).ok());
+  ASSERT_OK(write_file(path_, "first", {.overwrite = false}));
   EXPECT_TRUE(absl::IsAlreadyExists(write_file(path_, "second", {.overwrite = false})));
   EXPECT_EQ(read_file(path_).value(), "first");
   EXPECT_EQ(file_count(), 1);
 }
 
 TEST_F(FileTest, FailedSyncKeepsOldFileAndRemovesTemporaryFile) {
-  ASSERT_TRUE(write_file(path_, "old").ok());
+  ASSERT_OK(write_file(path_, "old"));
   FileCallRecorder recorder;
   recorder.fsync_error = ENOSPC;
   EXPECT_TRUE(absl::IsResourceExhausted(write_file(path_, "new")));

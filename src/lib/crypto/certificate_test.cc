@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "base/status.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::crypto {
 namespace {
@@ -44,7 +45,7 @@ TEST_F(CertificateTest, IssuedCertificateIsTrustedByItsAuthority) {
   const auto bundle = write("fraud.pem", std::string(issued.key.reveal()) + issued.certificate);
   EXPECT_EQ(identity_error(authorities, bundle, bundle), "");
   const auto info = read_certificate(bundle);
-  ASSERT_TRUE(info.ok()) << info.status();
+  ASSERT_OK(info);
   EXPECT_THAT(info->dns_names, ElementsAre("fraud.bookstore.internal"));
   const base::WallMs in_5_days_ms = base::SystemClock().wall_ms() + 5 * kDayMs;
   EXPECT_NEAR(static_cast<double>(info->valid_until_ms), static_cast<double>(in_5_days_ms), 60'000);

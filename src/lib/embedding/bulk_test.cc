@@ -6,6 +6,7 @@
 #include <random>
 
 #include "tests/fakes/embedding/tiny_model.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -34,7 +35,7 @@ TEST_F(Bulk, MatchesSingleEncodingForAnyThreadCount) {
   for (size_t i = 0; i < texts.size(); i += 97) expected.push_back(model_.encode(texts[i]));
   for (const size_t threads : {1, 4}) {
     const auto vectors = encode_all(model_, texts, threads);
-    ASSERT_TRUE(vectors.ok()) << vectors.status();
+    ASSERT_OK(vectors);
     ASSERT_EQ(vectors->size(), texts.size());
     for (size_t i = 0; i < texts.size(); i += 97) {
       for (size_t d = 0; d < model_.dimension(); ++d) {
@@ -53,7 +54,7 @@ TEST_F(Bulk, ReportsMonotonicProgressUpToTotal) {
     reported = progress.done;
     return true;
   });
-  EXPECT_TRUE(vectors.ok());
+  EXPECT_OK(vectors);
   EXPECT_EQ(reported, texts.size());
 }
 
@@ -70,7 +71,7 @@ TEST_F(Bulk, IsCancelledWhenProgressCallbackReturnsFalse) {
 
 TEST_F(Bulk, ReturnsNoVectorsForEmptyInput) {
   const auto vectors = encode_all(model_, {}, 3);
-  ASSERT_TRUE(vectors.ok());
+  ASSERT_OK(vectors);
   EXPECT_TRUE(vectors->empty());
 }
 

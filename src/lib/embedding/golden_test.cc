@@ -9,6 +9,7 @@
 
 #include "embedding/model.h"
 #include "json/json.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -35,7 +36,7 @@ struct GoldenLine {
 
 GoldenLine parse_line(const std::string& line) {
   const auto value = json::parse(line, {.max_bytes = 1 << 20});
-  EXPECT_TRUE(value.ok()) << value.status();
+  EXPECT_OK(value);
   const auto& object = value->get_object();
   GoldenLine golden{std::string(object.at("text").get_string()), {}, {}};
   for (const auto& id : object.at("ids").get_array()) golden.ids.push_back(id.to_number<int32_t>());
@@ -72,7 +73,7 @@ class Golden : public testing::Test {
           << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
     model_folder_ = *model_folder;
     auto model = Model::load(model_folder_);
-    ASSERT_TRUE(model.ok()) << model.status();
+    ASSERT_OK(model);
     model_.emplace(std::move(*model));
     std::ifstream file(*folder / "embeddings.jsonl");
     for (std::string line; std::getline(file, line);) lines_.push_back(parse_line(line));
@@ -112,7 +113,7 @@ TEST_F(Golden, BatchEncodingMatchesReference) {
 // Checks that int8 embeddings stay close to the reference vectors.
 TEST_F(Golden, Int8MeetsDocumentedCosineSimilarity) {
   const auto model = Model::load(model_folder_, kAllMiniLmL6V2, Precision::kInt8);
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   EXPECT_EQ(model->revision(), model_->revision().substr(0, model_->revision().rfind('.')) +
                                    "-int8" +
                                    model_->revision().substr(model_->revision().rfind('.')));

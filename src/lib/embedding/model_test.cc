@@ -13,6 +13,7 @@
 #include "base/file.h"
 #include "crypto/hash.h"
 #include "tests/fakes/embedding/tiny_model.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -52,7 +53,7 @@ TEST(Model, MatchesReferenceForAllTensorNamingSchemes) {
        {TinyModel::Names::kPlain, TinyModel::Names::kPrefixed, TinyModel::Names::kOld}) {
     const TinyModel tiny(names);
     const auto model = Model::load_unpinned(tiny.folder());
-    ASSERT_TRUE(model.ok()) << model.status();
+    ASSERT_OK(model);
     for (const char* text : {"", "a", "book shops", "a book. A shop. unknown", "[MASK]"}) {
       expect_near(model->encode(text), tiny.encode(model->tokenize(text)));
     }
@@ -62,7 +63,7 @@ TEST(Model, MatchesReferenceForAllTensorNamingSchemes) {
 TEST(Model, BatchMatchesIndividualEncoding) {
   const TinyModel tiny;
   const auto model = Model::load_unpinned(tiny.folder());
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   const auto texts = random_texts(40);
   const auto vectors = model->encode(texts);
   ASSERT_EQ(vectors.size(), texts.size());
@@ -77,7 +78,7 @@ TEST(Model, BatchMatchesIndividualEncoding) {
 TEST(Model, ConcurrentEncodingGivesIdenticalVectors) {
   const TinyModel tiny;
   const auto model = Model::load_unpinned(tiny.folder());
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   const auto texts = random_texts(20);
   const auto expected = model->encode(texts);
   std::vector<std::vector<std::vector<float>>> actual(6);
@@ -99,7 +100,7 @@ const TinyModel::Options kCasedOptions = {.cased = true,
 TEST(Model, AppliesTokenizerAndPoolingConfig) {
   const TinyModel tiny(kCasedOptions);
   const auto model = Model::load_unpinned(tiny.folder(), VectorLength::kAsTrained);
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   EXPECT_EQ(model->tokens_max(), TinyModel::kPositions);
   EXPECT_EQ(model->tokenize("Book book aé"), (std::vector<TokenId>{2, 10, 6, 5, 12, 3}));
   for (const char* text : {"", "Book", "a Book. é"}) {
@@ -110,7 +111,7 @@ TEST(Model, AppliesTokenizerAndPoolingConfig) {
 TEST(Model, NormalisesVectorsByDefault) {
   const TinyModel tiny(kCasedOptions);
   const auto model = Model::load_unpinned(tiny.folder());
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   double squares = 0;
   for (const float x : model->encode("a Book")) squares += double{x} * x;
   EXPECT_NEAR(squares, 1, 1e-6);
@@ -119,7 +120,7 @@ TEST(Model, NormalisesVectorsByDefault) {
 TEST(Model, TreatsSpecialTokensAsTextByDefault) {
   const TinyModel tiny;
   const auto model = Model::load_unpinned(tiny.folder());
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   EXPECT_EQ(model->tokenize("a[SEP]"), (std::vector<TokenId>{2, 5, 1, 1, 1, 3}));
   EXPECT_EQ(model->tokenize("a[SEP]", SpecialTokens::kAsIds), (std::vector<TokenId>{2, 5, 3, 3}));
   const std::string text = "a[SEP]";
@@ -139,8 +140,8 @@ TEST(Model, RevisionChangesWhenFileChanges) {
 TEST(Model, LoadChosenEnforcesRequiredRevision) {
   const TinyModel tiny;
   const std::string revision = Model::load_unpinned(tiny.folder())->revision();
-  EXPECT_TRUE(load_chosen({tiny.folder(), true, ""}).ok());
-  EXPECT_TRUE(load_chosen({tiny.folder(), true, revision}).ok());
+  EXPECT_OK(load_chosen({tiny.folder(), true, ""}));
+  EXPECT_OK(load_chosen({tiny.folder(), true, revision}));
   const absl::Status status = load_chosen({tiny.folder(), true, "own-000000000000.2"}).status();
   EXPECT_EQ(status.code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_THAT(std::string(status.message()), testing::HasSubstr(revision + ", not own-0"));
@@ -174,7 +175,7 @@ class PinnedModel : public testing::Test {
 
 TEST_F(PinnedModel, LoadsMatchingFilesAndDerivesRevisionFromManifest) {
   const auto model = Model::load(tiny_.folder(), manifest());
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   EXPECT_EQ(model->revision(), "tiny-" + hashes_[2].substr(0, 12) + ".2");
   EXPECT_EQ(model->dimension(), TinyModel::kWidth);
 }
@@ -215,7 +216,7 @@ TEST_F(PinnedModel, RejectsNonStandardSettings) {
                           R"([{"type":"sentence_transformers.models.Transformer","path":""},
                          {"type":"sentence_transformers.models.Pooling","path":""}])",
                           "no Normalize");
-  EXPECT_TRUE(load().ok());
+  EXPECT_OK(load());
 }
 
 TEST_F(PinnedModel, RejectsMissingFile) {
@@ -245,7 +246,7 @@ TEST(UnpinnedModel, RejectsUnsupportedOrInconsistentConfig) {
     write_file(tiny.folder() / "config.json", config);
     return Model::load_unpinned(tiny.folder()).status();
   };
-  EXPECT_TRUE(load_with("gelu", "gelu").ok());
+  EXPECT_OK(load_with("gelu", "gelu"));
   for (const auto& [from, to] : std::initializer_list<std::pair<const char*, const char*>>{
            {"gelu", "relu"},
            {"\"bert\"", "\"mpnet\""},

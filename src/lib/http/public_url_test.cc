@@ -4,13 +4,14 @@
 
 #include "http/client.h"
 #include "tests/fakes/http/server_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::http {
 namespace {
 
 TEST(PublicUrl, ValidUrlIsSplitAndNormalised) {
   const auto url = parse_public_url("HTTPS://Example.COM:443/de/Shop/");
-  ASSERT_TRUE(url.ok()) << url.status();
+  ASSERT_OK(url);
   EXPECT_EQ(url->origin, "https://example.com");
   EXPECT_EQ(url->base_path, "/de/Shop");
   EXPECT_EQ(parse_public_url("http://[::1]:81/")->text(), "http://[::1]:81");

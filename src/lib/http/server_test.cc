@@ -15,6 +15,7 @@
 #include "tests/fakes/http/server_fixture.h"
 #include "tests/fakes/telemetry/captured_log.h"
 #include "tests/fakes/telemetry/captured_spans.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::http {
 namespace {
@@ -438,7 +439,7 @@ TEST_F(ServerTest, SpanHasRouteButNeitherPathNorQuery) {
   const auto response =
       client.request("POST", "/echo/private?q=private",
                      {{"traceparent", telemetry::kUnsampledParent}}, "", test_deadline());
-  ASSERT_TRUE(response.ok());
+  ASSERT_OK(response);
   const auto spans = captured.all();
   ASSERT_EQ(spans.size(), 1u);
   EXPECT_EQ(spans[0].traceparent, response->headers.get("traceparent"));
@@ -457,7 +458,7 @@ TEST_F(ServerTest, ClientCannotForceSampling) {
     const auto response =
         client.request("GET", "/hello", {{"traceparent", "00-" + trace + "-00f067aa0ba902b7-01"}},
                        "", test_deadline());
-    ASSERT_TRUE(response.ok());
+    ASSERT_OK(response);
     EXPECT_THAT(std::string(response->headers.get("traceparent")), testing::EndsWith("-00"));
   }
   EXPECT_TRUE(captured.all().empty());

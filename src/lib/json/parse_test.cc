@@ -2,6 +2,7 @@
 
 #include "base/status.h"
 #include "json/json.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::json {
 namespace {
@@ -29,19 +30,19 @@ TEST(JsonParse, RejectsNestedAndEscapedDuplicateKeys) {
 }
 
 TEST(JsonParse, AllowsSameKeyInDifferentObjects) {
-  EXPECT_TRUE(parse(R"([{"a":1},{"a":{"a":2}}])").ok());
+  EXPECT_OK(parse(R"([{"a":1},{"a":{"a":2}}])"));
 }
 
 TEST(JsonParse, DepthLimitIsExact) {
-  EXPECT_TRUE(parse(nested(16)).ok());
+  EXPECT_OK(parse(nested(16)));
   EXPECT_FALSE(parse(nested(17)).ok());
-  EXPECT_TRUE(parse("7", {.max_depth = 0}).ok());
+  EXPECT_OK(parse("7", {.max_depth = 0}));
   EXPECT_FALSE(parse("[]", {.max_depth = 0}).ok());
 }
 
 TEST(JsonParse, RejectsNumbersBeyondExactIntegerRange) {
-  EXPECT_TRUE(parse("9007199254740992").ok());
-  EXPECT_TRUE(parse("-9007199254740992").ok());
+  EXPECT_OK(parse("9007199254740992"));
+  EXPECT_OK(parse("-9007199254740992"));
   for (const char* text : {"9007199254740993", "-9007199254740993", "18446744073709551615",
                            "99999999999999999999999", "1e16", "1e400", "-1e400"}) {
     EXPECT_EQ(parse_error(text).substr(0, 18), "number beyond 2^53") << text;
@@ -82,7 +83,7 @@ TEST(JsonParse, RejectsMalformedInput) {
 
 TEST(JsonParse, RejectsInputAboveSizeLimit) {
   EXPECT_EQ(parse_error("[1,2,3]", {.max_bytes = 6}), "longer than 6 bytes");
-  EXPECT_TRUE(parse("[1,2,3]", {.max_bytes = 7}).ok());
+  EXPECT_OK(parse("[1,2,3]", {.max_bytes = 7}));
 }
 
 TEST(JsonParse, ErrorDoesNotQuoteInput) {
@@ -94,7 +95,7 @@ TEST(JsonParse, ErrorDoesNotQuoteInput) {
 TEST(JsonParse, ParsedValueOutlivesInput) {
   std::string text = R"({"number":"4111111111111111"})";
   const auto parsed = parse(text);
-  ASSERT_TRUE(parsed.ok());
+  ASSERT_OK(parsed);
   wipe(text);
   EXPECT_TRUE(text.empty());
   EXPECT_EQ(parsed->at("number").as_string(), "4111111111111111");

@@ -2,6 +2,7 @@
 #include <rapidcheck.h>
 
 #include "json/json.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::json {
 namespace {
@@ -52,7 +53,8 @@ TEST(JsonWrite, RandomValuesRoundTrip) {
 TEST(JsonWrite, CanonicalFormIgnoresMemberOrder) {
   const auto one = parse(R"({"b":{"y":1,"x":[{"q":1,"p":2}]},"a":2.0})");
   const auto two = parse(R"( { "a":2, "b":{"x":[{"p":2,"q":1}], "y":1} } )");
-  ASSERT_TRUE(one.ok() && two.ok());
+  ASSERT_OK(one);
+  ASSERT_OK(two);
   EXPECT_EQ(write_canonical(*one), R"({"a":2,"b":{"x":[{"p":2,"q":1}],"y":1}})");
   EXPECT_EQ(write_canonical(*one), write_canonical(*two));
   EXPECT_NE(write(*one), write(*two));

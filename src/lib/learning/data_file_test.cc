@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/status.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::learning {
 namespace {
@@ -32,7 +33,7 @@ base::WallMs time_of(const std::string& text) {
         time_ms = row.time_ms(0).value_or(-1);
         return absl::OkStatus();
       });
-  EXPECT_TRUE(status.ok());
+  EXPECT_OK(status);
   return time_ms;
 }
 

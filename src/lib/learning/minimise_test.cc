@@ -4,6 +4,8 @@
 
 #include <cmath>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::learning {
 namespace {
 
@@ -16,7 +18,7 @@ double rosenbrock(std::span<const double> point, std::span<double> gradient) {
 
 TEST(Minimise, FindsTheMinimumOfTheRosenbrockFunction) {
   const auto point = minimise(rosenbrock, {-1.2, 1});
-  ASSERT_TRUE(point.ok());
+  ASSERT_OK(point);
   EXPECT_NEAR((*point)[0], 1, 1e-5);
   EXPECT_NEAR((*point)[1], 1, 1e-5);
 }
@@ -28,13 +30,13 @@ TEST(Minimise, ShortensAStepThatLeavesTheDomain) {
         return 10 * x[0] - std::log(x[0]);
       },
       {0.5});
-  ASSERT_TRUE(point.ok());
+  ASSERT_OK(point);
   EXPECT_NEAR((*point)[0], 0.1, 1e-5);
 }
 
 TEST(Minimise, ReturnsAnImprovedPointAtTheIterationLimit) {
   const auto point = minimise(rosenbrock, {-1.2, 1}, 2);
-  ASSERT_TRUE(point.ok());
+  ASSERT_OK(point);
   std::vector<double> gradient(2);
   EXPECT_LT(rosenbrock(*point, gradient), 24.2);
   EXPECT_GT(rosenbrock(*point, gradient), 1);

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::markup {
 namespace {
 
@@ -19,7 +21,7 @@ TEST(XmlReader, ReturnsTheSameRecordsForEveryChunkSize) {
   for (size_t size = 1; size <= document.size(); ++size) {
     XmlReader reader({"item"});
     for (size_t at = 0; at < document.size(); at += size)
-      ASSERT_TRUE(reader.feed(document.substr(at, size), at + size >= document.size()).ok());
+      ASSERT_OK(reader.feed(document.substr(at, size), at + size >= document.size()));
     const XmlElement item = reader.next().value();
     EXPECT_EQ(item.line, 2);
     EXPECT_EQ(item.attribute("id"), "7");
@@ -34,7 +36,7 @@ TEST(XmlReader, ReplacesHtmlEntitiesWithAndWithoutADtd) {
   for (const std::string prologue : {"", "<!DOCTYPE item SYSTEM 'file:///missing.dtd'>"}) {
     XmlReader reader({"item"});
     const absl::Status status = reader.feed(prologue + "<item>&Aring;&nbsp;&hellip;</item>", true);
-    ASSERT_TRUE(status.ok()) << status;
+    ASSERT_OK(status);
     EXPECT_EQ(reader.next()->text, "Å\u00A0…");
     EXPECT_THAT(xml_error(prologue + "<item>&notice;</item>"), HasSubstr("&notice;"));
   }

@@ -9,6 +9,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/fakes/base/fake_clock.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -122,7 +123,7 @@ TEST_F(CombinerTest, QueuedCallTimesOutAtItsDeadline) {
   wait_for_runs(1);
   EXPECT_TRUE(absl::IsDeadlineExceeded(call(1, /*timeout_ms=*/20).get().status()));
   unblock();
-  EXPECT_TRUE(first.get().ok());
+  EXPECT_OK(first.get());
   EXPECT_EQ(*call(5).get(), 10);  // The timed-out request is never run.
   EXPECT_THAT(runs_, ElementsAre(ElementsAre(0), ElementsAre(5)));
 }
@@ -137,7 +138,7 @@ TEST_F(CombinerTest, CallWithShortDeadlineRunsAlone) {
                            [&] { return combiner.call(1, base::Deadline::after(clock_, 20'000)); });
   wait_for_runs(2);  // The first call is still running.
   unblock();
-  EXPECT_TRUE(first.get().ok());
+  EXPECT_OK(first.get());
   EXPECT_EQ(*urgent.get(), 2);
 }
 
@@ -157,7 +158,7 @@ TEST_F(CombinerTest, CallWhoseDeadlineNearsInQueueRunsAlone) {
   }
   clock.advance(20'000);
   unblock();
-  for (auto& call : calls) EXPECT_TRUE(call.get().ok());
+  for (auto& call : calls) EXPECT_OK(call.get());
   EXPECT_THAT(runs_, ::testing::UnorderedElementsAre(ElementsAre(0), ElementsAre(1), ElementsAre(3),
                                                      ElementsAre(2, 4)));
 }
@@ -173,7 +174,7 @@ TEST_F(CombinerTest, QueuesOnlyWhileAllConcurrentBatchesRun) {
   while (combiner.waiting() < 3) std::this_thread::yield();
   EXPECT_EQ(combiner.waiting(), 3u);
   unblock();
-  for (auto& call : calls) EXPECT_TRUE(call.get().ok());
+  for (auto& call : calls) EXPECT_OK(call.get());
   EXPECT_LT(runs_.size(), calls.size());
 }
 

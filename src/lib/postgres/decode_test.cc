@@ -3,6 +3,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -43,7 +44,7 @@ TEST_F(DecodeTest, ReadsFieldsByName) {
   const auto sample = one<Sample>(select(R"(
     'a' AS id, 'EUR' AS currency, 5 AS total_minor, NULL::int AS count, '\x00ff'::bytea AS digest,
     '1970-01-01 01:00:01.0026+01'::timestamptz AS taken_at)"));
-  ASSERT_TRUE(sample.ok()) << sample.status();
+  ASSERT_OK(sample);
   EXPECT_EQ(sample->total, (Amount{"EUR", 5}));
   EXPECT_EQ(sample->taken_at_ms, 1'003);
   EXPECT_EQ(sample->count, std::nullopt);

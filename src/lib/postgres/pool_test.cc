@@ -21,6 +21,7 @@
 #include "tests/fakes/base/fake_clock.h"
 #include "tests/fakes/postgres/test_database.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -154,7 +155,7 @@ TEST(Pool, ServesWaitersInFifoOrder) {
   for (const char name : {'a', 'b'}) {
     others.emplace_back([&pool, &database, &served, name] {
       const auto mine = pool.acquire(database.deadline());
-      ASSERT_TRUE(mine.ok()) << mine.status();
+      ASSERT_OK(mine);
       served += name;  // Guarded by the pool's only connection.
     });
     while (pool.waiting() < others.size()) std::this_thread::yield();
@@ -175,12 +176,12 @@ TEST(Pool, TimedOutWaiterLeavesQueue) {
   Pool pool({database.conninfo(), 1}, database.clock());
   {
     const auto lease = pool.acquire(database.deadline());
-    ASSERT_TRUE(lease.ok()) << lease.status();
+    ASSERT_OK(lease);
     const auto late = pool.acquire(base::Deadline::after(database.clock(), 1));
     EXPECT_EQ(late.status().code(), absl::StatusCode::kDeadlineExceeded);
     EXPECT_EQ(pool.waiting(), 0u);
   }
-  EXPECT_TRUE(pool.acquire(database.deadline()).ok());
+  EXPECT_OK(pool.acquire(database.deadline()));
   EXPECT_THAT(
       log.lines_of("pool_exhausted"),
       ElementsAre(MatchesRegex("pool_exhausted connections=1 waited_ms=[0-9]+ still_waiting=0")));
@@ -214,7 +215,7 @@ TEST(HealthProbe, BusyPoolIsReady) {
   const HealthProbe probe(pool, {.interval_ms = 5});
   ASSERT_TRUE(wait_for_readiness(probe, true)) << probe.issue().reason;
   const auto busy = pool.acquire(database.deadline());
-  ASSERT_TRUE(busy.ok()) << busy.status();
+  ASSERT_OK(busy);
   EXPECT_EQ(pool.in_use(), 2u) << "the probe holds one connection";
   EXPECT_EQ(probe.issue().reason, "");
 }
@@ -226,12 +227,12 @@ TEST(HealthProbe, ReplacesConnectionClosedByServer) {
   const HealthProbe probe(pool, {.interval_ms = 5});
   ASSERT_TRUE(wait_for_readiness(probe, true)) << probe.issue().reason;
   auto other = Connection::open(database.conninfo(), database.clock(), database.deadline());
-  ASSERT_TRUE(other.ok()) << other.status();
+  ASSERT_OK(other);
   const absl::Status ended = (*other)->run(
       "SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity "
       "WHERE datname = current_database() AND pid <> pg_backend_pid()",
       database.deadline());
-  ASSERT_TRUE(ended.ok()) << ended;
+  ASSERT_OK(ended);
   EXPECT_TRUE(wait_for_readiness(probe, true)) << probe.issue().reason;
 }
 
@@ -270,7 +271,7 @@ class TrialWriteTest : public testing::Test {
     database_.emplace();
     pool_.emplace(PoolOptions{database_->conninfo()}, database_->clock());
     session_.emplace(pool_->acquire(database_->deadline()).value());
-    ASSERT_TRUE(run("SET idle_in_transaction_session_timeout = 0").ok());
+    ASSERT_OK(run("SET idle_in_transaction_session_timeout = 0"));
     probe_.emplace(*pool_, HealthProbe::Config{{"SELECT orders.try_writes()"}, /*interval_ms=*/20});
     ASSERT_TRUE(wait_for_readiness(*probe_, true)) << probe_->issue().reason;
   }
@@ -294,7 +295,7 @@ class TrialWriteTest : public testing::Test {
 };
 
 TEST_F(TrialWriteTest, NamesTableLockAndLeavesNoRow) {
-  ASSERT_TRUE(run("BEGIN; LOCK orders.order_line IN SHARE MODE").ok());
+  ASSERT_OK(run("BEGIN; LOCK orders.order_line IN SHARE MODE"));
   expect_issue("has locked orders.order_line");
   expect_recovery_after("COMMIT");
   EXPECT_TRUE(pool_
@@ -305,11 +306,10 @@ TEST_F(TrialWriteTest, NamesTableLockAndLeavesNoRow) {
 }
 
 TEST_F(TrialWriteTest, ReportsDeferredTrigger) {
-  ASSERT_TRUE(run(R"(
+  ASSERT_OK(run(R"(
     CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'on purpose'; END $$;
     CREATE CONSTRAINT TRIGGER fail AFTER UPDATE ON orders.orders INITIALLY DEFERRED
-      FOR EACH ROW EXECUTE FUNCTION fail())")
-                  .ok());
+      FOR EACH ROW EXECUTE FUNCTION fail())"));
   expect_issue("on purpose");
   expect_recovery_after("DROP FUNCTION fail CASCADE");
 }
@@ -325,7 +325,7 @@ TEST_F(TrialWriteTest, ReportsFullDiskThatOnlyOtherStatementsReach) {
 
 TEST_F(TrialWriteTest, ReportsReadOnlyDefaultThatAffectsOnlyNewSessions) {
   const std::string alter = "ALTER DATABASE " + option_of(database_->conninfo(), "dbname");
-  ASSERT_TRUE(run(alter + " SET default_transaction_read_only = on").ok());
+  ASSERT_OK(run(alter + " SET default_transaction_read_only = on"));
   EXPECT_FALSE(pool_->acquire(database_->deadline()).ok());
   expect_issue("read-only");
   expect_recovery_after(alter + " RESET ALL");
@@ -336,9 +336,9 @@ TEST(Pool, ReplacesTerminatedSessionWhoseSocketIsStillOpen) {
   TestDatabase database(/*migrated=*/false);
   const base::Deadline deadline = database.deadline();
   Pool pool({database.conninfo(), 1}, database.clock());
-  ASSERT_TRUE(pool.query(Statement{"CREATE TEMPORARY TABLE scratch ()"}, {}, deadline).ok());
+  ASSERT_OK(pool.query(Statement{"CREATE TEMPORARY TABLE scratch ()"}, {}, deadline));
   auto other = Connection::open(database.conninfo(), database.clock(), deadline);
-  ASSERT_TRUE(other.ok()) << other.status();
+  ASSERT_OK(other);
   // The terminated session must drop its table before it exits, and waits for this lock.
   const absl::Status terminated = (*other)->run(R"(
       BEGIN;
@@ -350,7 +350,7 @@ TEST(Pool, ReplacesTerminatedSessionWhoseSocketIsStillOpen) {
         LOOP END LOOP;
       END $$)",
                                                 deadline);
-  ASSERT_TRUE(terminated.ok()) << terminated;
+  ASSERT_OK(terminated);
   EXPECT_EQ(pool.query(Statement{"SELECT 1"}, {}, deadline).status(), absl::OkStatus());
 }
 
@@ -365,10 +365,10 @@ TEST(Pool, QueryOnFrozenDatabaseEndsSoonAfterDeadline) {
       std::filesystem::temp_directory_path() / ("frozen." + std::to_string(getpid()));
   std::filesystem::create_directories(folder);
   platform::FaultProxy network([](uint16_t, uint16_t) { return std::string(); });
-  ASSERT_TRUE(network.add_route("postgres", folder / socket.filename(), socket).ok());
+  ASSERT_OK(network.add_route("postgres", folder / socket.filename(), socket));
   const base::SystemClock clock;
   Pool pool({with_socket_in(conninfo, folder), 1}, clock);
-  ASSERT_TRUE(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()).ok());
+  ASSERT_OK(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()));
 
   network.delay_link({"postgres", ""});
   const base::SteadyMs begun_ms = clock.steady_ms();
@@ -376,7 +376,7 @@ TEST(Pool, QueryOnFrozenDatabaseEndsSoonAfterDeadline) {
   EXPECT_TRUE(absl::IsDeadlineExceeded(late.status())) << late.status();
   EXPECT_LT(clock.steady_ms() - begun_ms, 5'000);
   network.restore_link({"postgres", ""});
-  EXPECT_TRUE(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()).ok());
+  EXPECT_OK(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()));
   std::filesystem::remove_all(folder);
 }
 

@@ -17,6 +17,7 @@
 #include "postgres/schema_version.h"
 #include "tests/fakes/postgres/test_database.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -42,12 +43,12 @@ class PostgresTest : public ::testing::Test {
   }
   std::unique_ptr<Connection> open() {
     auto connection = Connection::open(database_->conninfo(), database_->clock(), deadline());
-    EXPECT_TRUE(connection.ok()) << connection.status();
+    EXPECT_OK(connection);
     return *std::move(connection);
   }
   void run(const std::string& sql) {
     const absl::Status status = connection_->run(sql, deadline());
-    ASSERT_TRUE(status.ok()) << status;
+    ASSERT_OK(status);
   }
   int64_t count() {
     return (*connection_->query({"SELECT count(*) AS n FROM shelf"}, {}, deadline()))
@@ -75,7 +76,7 @@ TEST_F(PostgresTest, SessionOverridesTheDefaultsOfTheServer) {
     const auto session = Connection::open(
         with_option(database_->conninfo(), "options", absl::StrCat("-c ", name, "=", value)),
         database_->clock(), deadline());
-    ASSERT_TRUE(session.ok()) << session.status();
+    ASSERT_OK(session);
     const auto rows =
         (*session)->query({"SELECT current_setting($1) AS value"}, {name}, deadline());
     EXPECT_NE(rows->row_or_die().text("value"), value) << name;
@@ -85,14 +86,13 @@ TEST_F(PostgresTest, SessionOverridesTheDefaultsOfTheServer) {
 TEST_F(PostgresTest, ScalarValuesRoundTrip) {
   const std::string cover("\0\x01\xff'\\\n", 6);
   const std::string title = "L'Étranger \"1942\" {a,b} \\ 書";
-  ASSERT_TRUE(connection_->query(kPut, {1, title, Bytes{cover}, 3}, deadline()).ok());
-  ASSERT_TRUE(
-      connection_->query(kPut, {2, std::nullopt, std::nullopt, std::nullopt}, deadline()).ok());
+  ASSERT_OK(connection_->query(kPut, {1, title, Bytes{cover}, 3}, deadline()));
+  ASSERT_OK(connection_->query(kPut, {2, std::nullopt, std::nullopt, std::nullopt}, deadline()));
 
   const auto result = connection_->query(
       {"SELECT *, copies > 2 AS many, copies / 2.0 AS half FROM shelf ORDER BY id"}, {},
       deadline());
-  ASSERT_TRUE(result.ok()) << result.status();
+  ASSERT_OK(result);
   const Row first = result->row_or_die();
   EXPECT_EQ(first.text("title"), title);
   EXPECT_EQ(first.text("cover"), cover);
@@ -115,7 +115,7 @@ TEST_F(PostgresTest, ArraysRoundTrip) {
       {words, numbers, std::vector<std::string>{},
        std::vector<Bytes>{{"a"}, {std::string("\0'\\\"", 4)}}},
       deadline());
-  ASSERT_TRUE(result.ok()) << result.status();
+  ASSERT_OK(result);
   const Row row = result->row_or_die();
   EXPECT_EQ(row.texts("words"), words);
   EXPECT_EQ(row.int64s("numbers"), numbers);
@@ -125,7 +125,7 @@ TEST_F(PostgresTest, ArraysRoundTrip) {
 }
 
 TEST_F(PostgresTest, ErrorsMapToCodesAndOmitValues) {
-  ASSERT_TRUE(connection_->query(kPut, {1, "Emma", std::nullopt, 1}, deadline()).ok());
+  ASSERT_OK(connection_->query(kPut, {1, "Emma", std::nullopt, 1}, deadline()));
 
   const auto twice = connection_->query(kPut, {1, "secret", std::nullopt, 1}, deadline()).status();
   EXPECT_EQ(twice.code(), absl::StatusCode::kAlreadyExists);
@@ -159,7 +159,7 @@ TEST_F(PostgresTest, BatchIsAtomic) {
     batch.add(kPut, {id, std::string(2'000, 'x'), std::nullopt, id});
   const size_t sum = batch.add({"SELECT sum(copies)::bigint AS n FROM shelf"}, {});
   const auto results = batch.run(deadline());
-  ASSERT_TRUE(results.ok()) << results.status();
+  ASSERT_OK(results);
   EXPECT_EQ((*results)[sum].row_or_die().int64("n"), 500 * 501 / 2);
   EXPECT_EQ((*results)[0].affected(), 1);
 
@@ -179,7 +179,7 @@ TEST_F(PostgresTest, BatchMayExceedSocketBuffers) {
   Batch batch(*connection_);
   for (int i = 0; i < 200; ++i) batch.add({"SELECT $1::text AS echo"}, {big});
   const auto results = batch.run(deadline());
-  ASSERT_TRUE(results.ok()) << results.status();
+  ASSERT_OK(results);
   for (const Result& result : *results)
     EXPECT_EQ(result.row_or_die().raw("echo").size(), big.size());
 }
@@ -187,23 +187,23 @@ TEST_F(PostgresTest, BatchMayExceedSocketBuffers) {
 TEST_F(PostgresTest, UncommittedTransactionRollsBack) {
   {
     auto transaction = Transaction::begin(*connection_, deadline());
-    ASSERT_TRUE(transaction.ok());
-    ASSERT_TRUE(transaction->query(kPut, {1, "a", std::nullopt, 1}).ok());
+    ASSERT_OK(transaction);
+    ASSERT_OK(transaction->query(kPut, {1, "a", std::nullopt, 1}));
   }
   EXPECT_FALSE(connection_->in_transaction());
   EXPECT_EQ(count(), 0);
 
   auto transaction = Transaction::begin(*connection_, deadline());
-  ASSERT_TRUE(transaction.ok());
-  ASSERT_TRUE(transaction->query(kPut, {1, "a", std::nullopt, 1}).ok());
-  ASSERT_TRUE(transaction->commit().ok());
+  ASSERT_OK(transaction);
+  ASSERT_OK(transaction->query(kPut, {1, "a", std::nullopt, 1}));
+  ASSERT_OK(transaction->commit());
   EXPECT_EQ(count(), 1);
 }
 
 TEST_F(PostgresTest, CommitAfterFailedStatementReturnsAborted) {
   auto transaction = Transaction::begin(*connection_, deadline());
-  ASSERT_TRUE(transaction.ok());
-  ASSERT_TRUE(transaction->query(kPut, {1, "a", std::nullopt, 1}).ok());
+  ASSERT_OK(transaction);
+  ASSERT_OK(transaction->query(kPut, {1, "a", std::nullopt, 1}));
   ASSERT_FALSE(transaction->query(kPut, {1, "a", std::nullopt, 1}).ok());
   EXPECT_EQ(transaction->commit().code(), absl::StatusCode::kAborted);
 }
@@ -216,28 +216,28 @@ TEST_F(PostgresTest, StatementTimesOutAndConnectionStaysUsable) {
 }
 
 TEST_F(PostgresTest, LockWaitEndsAtDeadline) {
-  ASSERT_TRUE(connection_->query(kPut, {1, "a", std::nullopt, 1}, deadline()).ok());
+  ASSERT_OK(connection_->query(kPut, {1, "a", std::nullopt, 1}, deadline()));
   auto holder = Transaction::begin(*connection_, deadline());
-  ASSERT_TRUE(holder.ok());
-  ASSERT_TRUE(holder->query({"UPDATE shelf SET copies = 2 WHERE id = 1"}).ok());
+  ASSERT_OK(holder);
+  ASSERT_OK(holder->query({"UPDATE shelf SET copies = 2 WHERE id = 1"}));
 
   const auto other = open();
   auto waiter = Transaction::begin(*other, in_ms(100));
-  ASSERT_TRUE(waiter.ok());
+  ASSERT_OK(waiter);
   const auto late = waiter->query({"UPDATE shelf SET copies = 3 WHERE id = 1"}).status();
   EXPECT_EQ(late.code(), absl::StatusCode::kDeadlineExceeded);
 }
 
 TEST_F(PostgresTest, IdleTransactionLosesItsLocks) {
-  ASSERT_TRUE(connection_->query(kPut, {1, "a", std::nullopt, 1}, deadline()).ok());
+  ASSERT_OK(connection_->query(kPut, {1, "a", std::nullopt, 1}, deadline()));
   auto frozen = Transaction::begin(*connection_, deadline());
-  ASSERT_TRUE(frozen.ok());
-  ASSERT_TRUE(frozen->query({"UPDATE shelf SET copies = 2 WHERE id = 1"}).ok());
+  ASSERT_OK(frozen);
+  ASSERT_OK(frozen->query({"UPDATE shelf SET copies = 2 WHERE id = 1"}));
 
   const auto other = open();
   const auto waited = other->query({"UPDATE shelf SET copies = 3 WHERE id = 1"}, {},
                                    in_ms(5 * kIdleTransactionTimeoutMs));
-  EXPECT_TRUE(waited.ok()) << waited.status();
+  EXPECT_OK(waited);
   EXPECT_FALSE(frozen->commit().ok());
 }
 
@@ -259,8 +259,8 @@ TEST_F(PostgresTest, DeadlockedTransactionIsRetried) {
   std::thread thread([&] { other = add_to(2, 1); });
   const absl::Status mine = add_to(1, 2);
   thread.join();
-  EXPECT_TRUE(mine.ok()) << mine;
-  EXPECT_TRUE(other.ok()) << other;
+  EXPECT_OK(mine);
+  EXPECT_OK(other);
   EXPECT_GE(tries, 3);
   const auto sum =
       connection_->query({"SELECT sum(copies)::bigint AS n FROM shelf"}, {}, deadline());
@@ -272,7 +272,8 @@ TEST_F(PostgresTest, PoolLimitsConnectionsAndReplacesBrokenOnes) {
   {
     auto first = pool.acquire(deadline());
     auto second = pool.acquire(deadline());
-    ASSERT_TRUE(first.ok() && second.ok());
+    ASSERT_OK(first);
+    ASSERT_OK(second);
     EXPECT_EQ(pool.acquire(in_ms(20)).status().code(), absl::StatusCode::kDeadlineExceeded);
     EXPECT_EQ(pool.in_use(), 2u);
   }
@@ -281,7 +282,7 @@ TEST_F(PostgresTest, PoolLimitsConnectionsAndReplacesBrokenOnes) {
       " WHERE datname = current_database() AND pid <> pg_backend_pid()");
   for (int i = 0; i < 3; ++i) {
     const auto result = pool.query({"SELECT 1 AS one"}, {}, deadline());
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
   }
 }
 
@@ -289,13 +290,13 @@ TEST_F(PostgresTest, ConnectionLostDuringQueryIsUnavailableAndReplaced) {
   Pool pool({database_->conninfo(), 1}, database_->clock());
   {
     auto lease = pool.acquire(deadline());
-    ASSERT_TRUE(lease.ok());
+    ASSERT_OK(lease);
     const auto lost =
         (*lease)->query({"SELECT pg_terminate_backend(pg_backend_pid())"}, {}, deadline());
     EXPECT_EQ(lost.status().code(), absl::StatusCode::kUnavailable) << lost.status();
     EXPECT_TRUE((*lease)->broken());
   }
-  EXPECT_TRUE(pool.query({"SELECT 1"}, {}, deadline()).ok());
+  EXPECT_OK(pool.query({"SELECT 1"}, {}, deadline()));
 }
 
 TEST_F(PostgresTest, WaiterReceivesReleasedConnection) {
@@ -305,12 +306,12 @@ TEST_F(PostgresTest, WaiterReceivesReleasedConnection) {
   std::thread waiter([&] { waited = pool.query({"SELECT 1"}, {}, deadline()).status(); });
   lease.reset();
   waiter.join();
-  EXPECT_TRUE(waited.ok()) << waited;
+  EXPECT_OK(waited);
 }
 
 TEST_F(PostgresTest, ListenerReceivesNotificationAndCanBeInterrupted) {
   auto listener = Listener::open(database_->conninfo(), {"orders"}, database_->clock(), deadline());
-  ASSERT_TRUE(listener.ok()) << listener.status();
+  ASSERT_OK(listener);
   EXPECT_EQ(*(*listener)->wait(in_ms(0)), std::nullopt);
   run("NOTIFY orders, 'one'");
   const auto received = (*listener)->wait(deadline());
@@ -325,7 +326,7 @@ TEST_F(PostgresTest, ListenerReceivesNotificationAndCanBeInterrupted) {
 
 TEST_F(PostgresTest, WaitForAnyDrainsPendingNotifications) {
   auto listener = Listener::open(database_->conninfo(), {"orders"}, database_->clock(), deadline());
-  ASSERT_TRUE(listener.ok()) << listener.status();
+  ASSERT_OK(listener);
   EXPECT_EQ(*(*listener)->wait_for_any(in_ms(0)), false);
   run("SELECT pg_notify('orders', i::text) FROM generate_series(1, 50) i");
   EXPECT_EQ(*(*listener)->wait_for_any(deadline()), true);
@@ -337,7 +338,7 @@ TEST_F(PostgresTest, ListenerLogsLossAndRecovery) {
   const auto listen = [&] {
     auto listener =
         Listener::open(database_->conninfo(), {"orders"}, database_->clock(), deadline());
-    EXPECT_TRUE(listener.ok()) << listener.status();
+    EXPECT_OK(listener);
     return *std::move(listener);
   };
   auto listener = listen();
@@ -352,8 +353,7 @@ TEST_F(PostgresTest, ListenerLogsLossAndRecovery) {
 
 TEST_F(PostgresTest, SlowStatementIsLoggedWithoutParameters) {
   const telemetry::CapturedLog log;
-  ASSERT_TRUE(
-      connection_->query({"SELECT pg_sleep($1),\n  $2::text"}, {0.5, "Rosa"}, deadline()).ok());
+  ASSERT_OK(connection_->query({"SELECT pg_sleep($1),\n  $2::text"}, {0.5, "Rosa"}, deadline()));
   EXPECT_THAT(log.lines_of("statement_slow"),
               ElementsAre(MatchesRegex("statement_slow duration_ms=[0-9]+ statement=\"SELECT "
                                        "pg_sleep\\(\\$1\\), \\$2::text\"")));
@@ -392,13 +392,13 @@ TEST_F(MigrateTest, AppliesNewFilesOnce) {
   write("0001_a.sql", "CREATE TABLE a (x int); INSERT INTO a VALUES (1);");
   write("0002_b.sql", "INSERT INTO a VALUES (2);");
   auto report = migrate_now();
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_THAT(report->applied, ElementsAre("0001_a.sql", "0002_b.sql"));
   EXPECT_EQ(report->version, 2);
 
   write("0003_c.sql", "INSERT INTO a VALUES (3);");
   report = migrate_now();
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_THAT(report->applied, ElementsAre("0003_c.sql"));
   EXPECT_TRUE(migrate_now()->applied.empty());
 }
@@ -407,12 +407,12 @@ TEST_F(MigrateTest, StatementTimeoutOfFileFollowsDeadlineBeyondSessionLimit) {
   write("0001_a.sql",
         "CREATE TABLE a AS SELECT setting FROM pg_settings WHERE name = 'statement_timeout';");
   const auto late = base::Deadline::after(connection_->clock(), 15 * kServerTimeoutMs);
-  ASSERT_TRUE(migrate(*connection_, folder_, late).ok());
+  ASSERT_OK(migrate(*connection_, folder_, late));
   const auto rows = connection_->query(
       {"SELECT a.setting AS during_ms, s.setting AS after_ms FROM a, pg_settings s "
        "WHERE name = 'statement_timeout'"},
       {}, deadline());
-  ASSERT_TRUE(rows.ok()) << rows.status();
+  ASSERT_OK(rows);
   EXPECT_GT(rows->row_or_die().int64("during_ms"), 10 * kServerTimeoutMs);
   EXPECT_EQ(rows->row_or_die().int64("after_ms"), kServerTimeoutMs);
 }
@@ -424,7 +424,7 @@ TEST_F(MigrateTest, WaitForConcurrentRunOutlastsSessionStatementTimeout) {
       WHERE datname = current_database() AND waitstart < clock_timestamp() - interval '2 s')
     LOOP PERFORM pg_sleep(0.01); END LOOP; END $$;)");
   const auto run = [this](Connection* connection) {
-    EXPECT_TRUE(connection->run("SET statement_timeout = '1s'", deadline()).ok());
+    EXPECT_OK(connection->run("SET statement_timeout = '1s'", deadline()));
     const auto late = base::Deadline::after(connection->clock(), 30'000);
     EXPECT_EQ(migrate(*connection, folder_, late).status(), absl::OkStatus());
   };
@@ -435,20 +435,20 @@ TEST_F(MigrateTest, WaitForConcurrentRunOutlastsSessionStatementTimeout) {
 
 TEST_F(MigrateTest, BlockedFileLetsWritersPassAndNamesTheBlocker) {
   write("0001_a.sql", "CREATE TABLE a (x int);");
-  ASSERT_TRUE(migrate_now().ok());
+  ASSERT_OK(migrate_now());
   write("0002_b.sql", "ALTER TABLE a ADD COLUMN y int;");
   const auto dump = open(), writer = open();
-  ASSERT_TRUE(dump->run("SET application_name = dump; SET idle_in_transaction_session_timeout = 0; "
-                        "BEGIN; SELECT FROM a",
-                        deadline())
-                  .ok());
+  ASSERT_OK(
+      dump->run("SET application_name = dump; SET idle_in_transaction_session_timeout = 0; "
+                "BEGIN; SELECT FROM a",
+                deadline()));
   const auto too_soon =
       migrate(*connection_, folder_, base::Deadline::after(connection_->clock(), 500));
   EXPECT_TRUE(absl::IsDeadlineExceeded(too_soon.status())) << too_soon.status();
   const auto report = [&](const std::string& line) {
     EXPECT_THAT(line, HasSubstr("(dump, role "));
-    EXPECT_TRUE(writer->run("INSERT INTO a VALUES (1)", deadline()).ok());
-    EXPECT_TRUE(dump->run("COMMIT", deadline()).ok());
+    EXPECT_OK(writer->run("INSERT INTO a VALUES (1)", deadline()));
+    EXPECT_OK(dump->run("COMMIT", deadline()));
   };
   EXPECT_EQ(report_blockers(*connection_, database_->conninfo(), report,
                             [&] { return migrate_now().status(); }),
@@ -465,13 +465,13 @@ TEST_F(MigrateTest, FailedFileRollsBackCompletely) {
                 .int64("n"),
             0);
   write("0002_b.sql", "INSERT INTO a VALUES (2);");
-  EXPECT_TRUE(migrate_now().ok());
+  EXPECT_OK(migrate_now());
 }
 
 TEST_F(MigrateTest, RejectsChangedMissingOrMisnumberedFiles) {
   write("0001_a.sql", "CREATE TABLE a (x int);");
   write("0003_c.sql", "CREATE TABLE c (x int);");
-  ASSERT_TRUE(migrate_now().ok());
+  ASSERT_OK(migrate_now());
 
   write("0001_a.sql", "CREATE TABLE a (x bigint);");
   expect_rejected("0001_a.sql was changed after it was applied");
@@ -489,10 +489,10 @@ TEST_F(MigrateTest, RejectsChangedMissingOrMisnumberedFiles) {
 TEST_F(MigrateTest, NewerSchemaIsAcceptedOnRequestButMissingEarlierFileIsNot) {
   write("0001_a.sql", "CREATE TABLE a (x int);");
   write("0002_b.sql", "CREATE TABLE b (x int);");
-  ASSERT_TRUE(migrate_now().ok());
+  ASSERT_OK(migrate_now());
   std::filesystem::remove(folder_ / "0002_b.sql");
   const auto report = migrate(*connection_, folder_, deadline(), NewerSchema::kAccept);
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_TRUE(report->newer);
   EXPECT_EQ(report->version, 2);
 
@@ -508,8 +508,8 @@ TEST_F(MigrateTest, ConcurrentRunsApplyFileOnce) {
   std::thread thread([&] { theirs = migrate(*other, folder_, deadline()); });
   const auto ours = migrate_now();
   thread.join();
-  ASSERT_TRUE(ours.ok()) << ours.status();
-  ASSERT_TRUE(theirs.ok()) << theirs.status();
+  ASSERT_OK(ours);
+  ASSERT_OK(theirs);
   EXPECT_EQ(ours->applied.size() + theirs->applied.size(), 1u);
 }
 
@@ -537,14 +537,14 @@ TEST(Conninfo, MalformedOneIsRejectedWithoutQuotingThePassword) {
   }
   for (const char* url : {"shop", "host=db password=a@b", "postgresql://u:a%40b@db1:1,db2/shop",
                           "postgresql:///shop?host=@socket", "postgresql:///shop?host=/a@b"})
-    EXPECT_TRUE(check_conninfo(url).ok()) << url;
+    EXPECT_OK(check_conninfo(url)) << url;
 }
 
 TEST(SchemaVersion, ServiceAcceptsNewerSchemaWaitsForOlderOneAndRefusesOtherFiles) {
   if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
   TestDatabase database;
   const auto check_after = [&](const std::string& sql) {
-    EXPECT_TRUE(database.pool().query({sql}, {}, database.deadline()).ok());
+    EXPECT_OK(database.pool().query({sql}, {}, database.deadline()));
     return check_schema_version(database.pool()).ToString();
   };
   EXPECT_EQ(check_after("INSERT INTO schema_migration VALUES (9999, '9999_next.sql', 'next')"),

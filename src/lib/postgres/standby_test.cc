@@ -10,6 +10,7 @@
 #include "postgres/pool.h"
 #include "tests/fakes/postgres/two_servers.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -25,24 +26,22 @@ class StandbyTest : public ::testing::Test {
  protected:
   void SetUp() override {
     const absl::Status started = servers_.start();
-    ASSERT_TRUE(started.ok()) << started;
-    ASSERT_TRUE(servers_
-                    .run(kFirst,
-                         "CREATE TABLE sold (book bigint); "
-                         "GRANT ALL ON sold TO PUBLIC")
-                    .ok());
+    ASSERT_OK(started);
+    ASSERT_OK(servers_.run(kFirst,
+                           "CREATE TABLE sold (book bigint); "
+                           "GRANT ALL ON sold TO PUBLIC"));
   }
   base::Deadline in_ms(base::DurationMs ms) const {
     return base::Deadline::after(servers_.clock(), ms);
   }
   std::unique_ptr<Connection> open() {
     auto connection = Connection::open(servers_.conninfo(), servers_.clock(), servers_.deadline());
-    EXPECT_TRUE(connection.ok()) << connection.status();
+    EXPECT_OK(connection);
     return *std::move(connection);
   }
   int64_t sold() {
     const auto rows = open()->query({"SELECT count(*) AS sold FROM sold"}, {}, servers_.deadline());
-    EXPECT_TRUE(rows.ok()) << rows.status();
+    EXPECT_OK(rows);
     return rows->row_or_die().int64("sold");
   }
   // Returns the port of the server that a new connection reaches, or the error message.
@@ -84,7 +83,7 @@ TEST_F(StandbyTest, CommitNotConfirmedByStandbyHasUnknownOutcome) {
        [](Connection& connection, auto by) {
          auto transaction = Transaction::begin(connection, by);
          if (!transaction.ok()) return transaction.status();
-         EXPECT_TRUE(transaction->query(kSell, {4}).ok());
+         EXPECT_OK(transaction->query(kSell, {4}));
          return transaction->commit();
        }},
       {"SQL text", [](Connection& connection,
@@ -119,7 +118,7 @@ TEST_F(StandbyTest, StandbyCheckReportsWhyReplicationIsMissing) {
   const auto issue = [&] { return *check_standby(**pool.acquire(in_ms(5'000)), in_ms(5'000)); };
   const auto reason = [&] { return issue().reason; };
   EXPECT_EQ(reason(), "");
-  ASSERT_TRUE(servers_.run(kFirst, "CREATE ROLE clerk LOGIN").ok());
+  ASSERT_OK(servers_.run(kFirst, "CREATE ROLE clerk LOGIN"));
   std::string as_clerk = servers_.conninfo();
   as_clerk.replace(as_clerk.find("//shop"), 6, "//clerk");
   {
@@ -127,11 +126,11 @@ TEST_F(StandbyTest, StandbyCheckReportsWhyReplicationIsMissing) {
     EXPECT_THAT(check_standby(**clerk.acquire(in_ms(5'000)), in_ms(5'000))->reason,
                 HasSubstr("GRANT pg_read_all_stats TO \"clerk\""));
   }
-  ASSERT_TRUE(servers_.kill(kSecond).ok());
+  ASSERT_OK(servers_.kill(kSecond));
   const base::Deadline give_up_at = servers_.deadline();
   while (reason().empty() && !give_up_at.passed(servers_.clock())) std::this_thread::yield();
   EXPECT_THAT(reason(), HasSubstr("(*) is attached"));
-  ASSERT_TRUE(servers_.set_synchronous_replication(kFirst, false).ok());
+  ASSERT_OK(servers_.set_synchronous_replication(kFirst, false));
   while (reason().find("empty") == std::string::npos && !give_up_at.passed(servers_.clock())) {
     std::this_thread::yield();
   }
@@ -140,17 +139,17 @@ TEST_F(StandbyTest, StandbyCheckReportsWhyReplicationIsMissing) {
 }
 
 TEST_F(StandbyTest, SingleHostProbeIsNotReadyWhileCommitsBlock) {
-  ASSERT_TRUE(servers_.run(kFirst, "CREATE ROLE clerk LOGIN").ok());
+  ASSERT_OK(servers_.run(kFirst, "CREATE ROLE clerk LOGIN"));
   std::string as_clerk = servers_.conninfo(kFirst);
   as_clerk.replace(as_clerk.find("//postgres"), 10, "//clerk");
   Pool pool({as_clerk, 2}, servers_.clock());
   const HealthProbe probe(pool, {.interval_ms = 10});
   EXPECT_EQ(wait_for_reason(probe, /*ready=*/true), "");
-  ASSERT_TRUE(servers_.kill(kSecond).ok());
+  ASSERT_OK(servers_.kill(kSecond));
   EXPECT_THAT(wait_for_reason(probe, /*ready=*/false),
               HasSubstr("ALTER SYSTEM SET synchronous_standby_names"));
   EXPECT_EQ(probe.issue().code, kNoStandby);
-  ASSERT_TRUE(servers_.set_synchronous_replication(kFirst, false).ok());
+  ASSERT_OK(servers_.set_synchronous_replication(kFirst, false));
   EXPECT_EQ(wait_for_reason(probe, /*ready=*/true), "");
 }
 
@@ -166,7 +165,7 @@ TEST_F(StandbyTest, ProbeDetectsFrozenStandbyBeforeItDisconnects) {
 }
 
 TEST_F(StandbyTest, ProbeOnlyWarnsOfOneServer) {
-  ASSERT_TRUE(servers_.set_synchronous_replication(kFirst, false).ok());
+  ASSERT_OK(servers_.set_synchronous_replication(kFirst, false));
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
   const HealthProbe probe(pool, {.interval_ms = 10});
   const base::Deadline end = servers_.deadline();
@@ -176,7 +175,7 @@ TEST_F(StandbyTest, ProbeOnlyWarnsOfOneServer) {
 }
 
 TEST_F(StandbyTest, PoolAtConnectionLimitWaitsForItsOwnConnection) {
-  ASSERT_TRUE(servers_.run(kFirst, "ALTER ROLE shop CONNECTION LIMIT 1").ok());
+  ASSERT_OK(servers_.run(kFirst, "ALTER ROLE shop CONNECTION LIMIT 1"));
   const telemetry::CapturedLog log;
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
   std::jthread waiter;
@@ -191,27 +190,28 @@ TEST_F(StandbyTest, PoolAtConnectionLimitWaitsForItsOwnConnection) {
 
 TEST_F(StandbyTest, ConnectErrorMentionsUnpromotedStandby) {
   EXPECT_THAT(open()->server(), ::testing::EndsWith(":" + port_of(kFirst)));
-  ASSERT_TRUE(servers_.kill(kFirst).ok());
+  ASSERT_OK(servers_.kill(kFirst));
   EXPECT_THAT(connected_port(), HasSubstr("only a standby is reachable"));
-  ASSERT_TRUE(servers_.kill(kSecond).ok());
+  ASSERT_OK(servers_.kill(kSecond));
   EXPECT_THAT(connected_port(), ::testing::Not(HasSubstr("promote")));
 }
 
 TEST_F(StandbyTest, PoolDiscardsConnectionsToReadOnlyServer) {
-  ASSERT_TRUE(servers_.set_synchronous_replication(kFirst, false).ok());
+  ASSERT_OK(servers_.set_synchronous_replication(kFirst, false));
   Pool pool({servers_.conninfo(), 3}, servers_.clock());
   {
     const auto one = pool.acquire(servers_.deadline()), another = pool.acquire(servers_.deadline());
-    ASSERT_TRUE(one.ok() && another.ok());
+    ASSERT_OK(one);
+    ASSERT_OK(another);
   }
   // Make the server read-only, as a disk-space guard or a failover tool would.
-  ASSERT_TRUE(servers_.set(kFirst, "default_transaction_read_only", "on").ok());
+  ASSERT_OK(servers_.set(kFirst, "default_transaction_read_only", "on"));
   absl::Status sold;
   while ((sold = pool.query(kSell, {1}, servers_.deadline()).status()).ok()) {
     std::this_thread::yield();  // The server has not reloaded its configuration yet.
   }
   EXPECT_EQ(sold.code(), absl::StatusCode::kUnavailable) << sold;
-  ASSERT_TRUE(servers_.promote(kSecond).ok());
+  ASSERT_OK(servers_.promote(kSecond));
   const base::Deadline back = servers_.deadline();
   while (!pool.query(kSell, {2}, in_ms(1'000)).ok() && !back.passed(servers_.clock())) {
     std::this_thread::yield();
@@ -224,26 +224,26 @@ TEST_F(StandbyTest, ConnectionsFollowPromotedServer) {
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
   auto listener =
       Listener::open(servers_.conninfo(), {"orders"}, servers_.clock(), servers_.deadline());
-  ASSERT_TRUE(listener.ok()) << listener.status();
-  ASSERT_TRUE(pool.query(kSell, {1}, servers_.deadline()).ok());
+  ASSERT_OK(listener);
+  ASSERT_OK(pool.query(kSell, {1}, servers_.deadline()));
   EXPECT_EQ(connected_port(), port_of(kFirst));
 
   // Freeze the primary. Its kernel still accepts connections.
   servers_.freeze(kFirst, true);
-  ASSERT_TRUE(servers_.promote(kSecond).ok());
+  ASSERT_OK(servers_.promote(kSecond));
   EXPECT_EQ(connected_port(), port_of(kSecond));
   EXPECT_EQ(pool.query(kSell, {2}, in_ms(200)).status().code(),
             absl::StatusCode::kDeadlineExceeded);
-  EXPECT_TRUE(pool.query(kSell, {3}, in_ms(2'000)).ok()) << "one timeout must reset the whole pool";
+  EXPECT_OK(pool.query(kSell, {3}, in_ms(2'000))) << "one timeout must reset the whole pool";
   // The listener detects the failure with its next ping.
   EXPECT_EQ((*listener)->wait(servers_.deadline()).status().code(), absl::StatusCode::kUnavailable);
 
   // The former primary restarts and still accepts writes.
   servers_.freeze(kFirst, false);
-  ASSERT_TRUE(servers_.kill(kFirst).ok());
-  ASSERT_TRUE(servers_.restart(kFirst).ok());
+  ASSERT_OK(servers_.kill(kFirst));
+  ASSERT_OK(servers_.restart(kFirst));
   for (int i = 0; i < 5; ++i) EXPECT_EQ(connected_port(), port_of(kSecond));
-  ASSERT_TRUE(servers_.kill(kSecond).ok());
+  ASSERT_OK(servers_.kill(kSecond));
   EXPECT_THAT(connected_port(), HasSubstr("former primary"));
 }
 

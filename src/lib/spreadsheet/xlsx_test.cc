@@ -5,6 +5,7 @@
 
 #include "spreadsheet/cell_text.h"
 #include "spreadsheet/test_workbook.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::spreadsheet {
 namespace {
@@ -14,7 +15,7 @@ using testing::HasSubstr;
 
 Sheet only_sheet(const Parts& parts) {
   const auto sheets = read_xlsx(zip_parts(parts));
-  EXPECT_TRUE(sheets.ok()) << sheets.status();
+  EXPECT_OK(sheets);
   return sheets.value().at(0);
 }
 
@@ -78,7 +79,7 @@ TEST(Xlsx, OmitsHiddenSheets) {
 
 TEST(Xlsx, RejectsEveryTruncationAndAChangedValue) {
   std::string file = zip_parts(workbook_parts("<row><c><v>1995</v></c></row>"), false);
-  ASSERT_TRUE(read_xlsx(file).ok());
+  ASSERT_OK(read_xlsx(file));
   for (size_t size = 0; size < file.size(); ++size)
     EXPECT_FALSE(read_xlsx(std::string_view(file).substr(0, size)).ok()) << size;
   file[file.find("1995")] = '2';

@@ -16,6 +16,7 @@
 #include "cli/commands.h"
 #include "http/problem.h"
 #include "http/server.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -52,7 +53,7 @@ class CliTest : public ::testing::Test {
     server_ = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router_,
                                              clock_, random_);
     const auto port = server_->start();
-    EXPECT_TRUE(port.ok()) << port.status();
+    EXPECT_OK(port);
     url_ = "http://127.0.0.1:" + std::to_string(port.value_or(0));
   }
   ~CliTest() override {

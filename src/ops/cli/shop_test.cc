@@ -8,6 +8,7 @@
 #include "http/server.h"
 #include "platform/os/ports.h"
 #include "platform/state/endpoints.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -21,9 +22,9 @@ TEST(Shop, AdminSelectsTheRespondingOrchestrator) {
   const auto supervisor_runs = platform::StateLock::take(state);
   const platform::Endpoints endpoints{
       .http_port = platform::choose_consecutive_ports(2, random).value(), .orchestrators = 2};
-  ASSERT_TRUE(platform::write_endpoints(state.endpoints(), endpoints).ok());
+  ASSERT_OK(platform::write_endpoints(state.endpoints(), endpoints));
   const std::string token = folder + "/token";
-  ASSERT_TRUE(base::write_file(token, std::string(64, 'a'), {.mode = 0600}).ok());
+  ASSERT_OK(base::write_file(token, std::string(64, 'a'), {.mode = 0600}));
   const auto url_found = [&] {
     Shop shop(ShopOptions{.state = folder, .token_file = token});
     return shop.admin().value()->target().url;
@@ -32,7 +33,7 @@ TEST(Shop, AdminSelectsTheRespondingOrchestrator) {
 
   http::Router router;
   http::Server second({.listen = endpoints.http_address(2)}, router, clock, random);
-  ASSERT_TRUE(second.start().ok());
+  ASSERT_OK(second.start());
   EXPECT_EQ(url_found(), endpoints.http_url(2));
   std::filesystem::remove_all(folder);
 }

@@ -8,6 +8,7 @@
 #include "base/status.h"
 #include "contracts/callers.h"
 #include "crypto/certificate.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -28,10 +29,10 @@ class CertificatesTest : public ::testing::Test {
 };
 
 TEST_F(CertificatesTest, IssuesOwnerOnlyCertificateForEveryRole) {
-  ASSERT_TRUE(issue_certificates(folder_, 90).ok());
+  ASSERT_OK(issue_certificates(folder_, 90));
   for (const std::string_view role : contracts::kRoles) {
     const auto files = certificate_files(folder_, role);
-    EXPECT_TRUE(crypto::check_identity(files.authorities, files.certificate, files.key).ok());
+    EXPECT_OK(crypto::check_identity(files.authorities, files.certificate, files.key));
     EXPECT_THAT(crypto::read_certificate(files.certificate)->dns_names,
                 ElementsAre(contracts::certificate_name(role)));
   }
@@ -42,19 +43,19 @@ TEST_F(CertificatesTest, IssuesOwnerOnlyCertificateForEveryRole) {
 }
 
 TEST_F(CertificatesTest, RenewsExpiringCertificatesWithSameCa) {
-  ASSERT_TRUE(issue_certificates(folder_, 90).ok());
+  ASSERT_OK(issue_certificates(folder_, 90));
   const std::string authority = text("ca.pem"), executor = text("executor.pem");
-  ASSERT_TRUE(ensure_certificates(folder_, clock_).ok());
+  ASSERT_OK(ensure_certificates(folder_, clock_));
   EXPECT_EQ(text("executor.pem"), executor);
-  ASSERT_TRUE(issue_certificates(folder_, 10).ok());
+  ASSERT_OK(issue_certificates(folder_, 10));
   const std::string short_lived = text("executor.pem");
-  ASSERT_TRUE(ensure_certificates(folder_, clock_).ok());
+  ASSERT_OK(ensure_certificates(folder_, clock_));
   EXPECT_NE(text("executor.pem"), short_lived);
   EXPECT_EQ(text("ca.pem"), authority);
 }
 
 TEST_F(CertificatesTest, DoesNotReplaceCaWhoseKeyIsMissing) {
-  ASSERT_TRUE(issue_certificates(folder_, 90).ok());
+  ASSERT_OK(issue_certificates(folder_, 90));
   const std::string authority = text("ca.pem");
   std::filesystem::remove(folder_ / "ca.key");
   EXPECT_THAT(base::str(issue_certificates(folder_, 90).message()), HasSubstr("no ca.key"));

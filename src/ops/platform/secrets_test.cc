@@ -8,13 +8,14 @@
 #include "base/status.h"
 #include "crypto/certificate.h"
 #include "keys/platform_key.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
 
 class SecretsTest : public ::testing::Test {
  protected:
-  void SetUp() override { ASSERT_TRUE(ensure_secrets(folder_, {}).ok()); }
+  void SetUp() override { ASSERT_OK(ensure_secrets(folder_, {})); }
   ~SecretsTest() override { std::filesystem::remove_all(folder_); }
   std::string text(const std::string& file) const {
     return base::read_file(folder_ / file).value();
@@ -27,9 +28,9 @@ class SecretsTest : public ::testing::Test {
 
 TEST_F(SecretsTest, NewFolderHasUsableKeysAndMatchingPasswords) {
   const auto files = certificate_files(folder_ / "payment", "payment");
-  EXPECT_TRUE(crypto::check_identity(files.authorities, files.certificate, files.key).ok());
-  EXPECT_TRUE(keys::load_platform_key_file(folder_ / "orchestrator/platform.key").ok());
-  EXPECT_TRUE(keys::load_key_file(folder_ / "fraud/fraud.key").ok());
+  EXPECT_OK(crypto::check_identity(files.authorities, files.certificate, files.key));
+  EXPECT_OK(keys::load_platform_key_file(folder_ / "orchestrator/platform.key"));
+  EXPECT_OK(keys::load_key_file(folder_ / "fraud/fraud.key"));
   EXPECT_EQ(read_role_passwords(folder_ / "database")->at("payment"),
             text("payment/database.password"));
   EXPECT_NE(text("payment/database.password"), text("operator/database.password"));
@@ -43,7 +44,7 @@ TEST_F(SecretsTest, SecondRunWritesNothingAndNeedsNoCaKey) {
 TEST_F(SecretsTest, RenewalReplacesOnlyCertificates) {
   const std::string key = text("orchestrator/platform.key"), ca = text("fraud/ca.pem"),
                     certificate = text("fraud/fraud.pem");
-  ASSERT_TRUE(ensure_secrets(folder_, {.renew = true}).ok());
+  ASSERT_OK(ensure_secrets(folder_, {.renew = true}));
   EXPECT_EQ(text("orchestrator/platform.key"), key);
   EXPECT_EQ(text("fraud/ca.pem"), ca);
   EXPECT_NE(text("fraud/fraud.pem"), certificate);
@@ -51,9 +52,9 @@ TEST_F(SecretsTest, RenewalReplacesOnlyCertificates) {
 
 TEST_F(SecretsTest, MissingCopyIsRestoredAndDifferingCopyIsRejected) {
   std::filesystem::remove(folder_ / "database/owner.password");
-  ASSERT_TRUE(ensure_secrets(folder_, {}).ok());
+  ASSERT_OK(ensure_secrets(folder_, {}));
   EXPECT_EQ(text("database/owner.password"), text("operator/database.password"));
-  ASSERT_TRUE(base::write_file(folder_ / "database/owner.password", "other").ok());
+  ASSERT_OK(base::write_file(folder_ / "database/owner.password", "other"));
   EXPECT_THAT(error(), ::testing::HasSubstr("differ"));
 }
 
@@ -61,9 +62,9 @@ TEST_F(SecretsTest, DamagedKeyOrCertificateIsNamed) {
   for (const std::string file :
        {"orchestrator/platform.key", "fraud/fraud.key", "payment/ca.pem"}) {
     const std::string original = text(file);
-    ASSERT_TRUE(base::write_file(folder_ / file, "junk").ok());
+    ASSERT_OK(base::write_file(folder_ / file, "junk"));
     EXPECT_THAT(error(), ::testing::HasSubstr(file + " is damaged"));
-    ASSERT_TRUE(base::write_file(folder_ / file, original).ok());
+    ASSERT_OK(base::write_file(folder_ / file, original));
   }
 }
 

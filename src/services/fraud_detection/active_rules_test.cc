@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "fraud_detection/rules_file.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -31,7 +32,7 @@ class ActiveRulesTest : public ::testing::Test {
 
 TEST_F(ActiveRulesTest, UsesBuiltInRulesAndNoShadowWithoutFiles) {
   ActiveRules rules({});
-  EXPECT_TRUE(rules.reload().ok());
+  EXPECT_OK(rules.reload());
   EXPECT_EQ(rules.rules()->version, built_in_rules().version);
   EXPECT_EQ(rules.shadow(), nullptr);
   EXPECT_EQ(rules.load_error(), "");
@@ -41,7 +42,7 @@ TEST_F(ActiveRulesTest, InvalidFileKeepsPreviousRulesAndReportsError) {
   write("rules.json", rules_text("first"));
   write("shadow.json", rules_text("bold"));
   ActiveRules rules({folder_ / "rules.json", folder_ / "shadow.json"});
-  ASSERT_TRUE(rules.reload().ok());
+  ASSERT_OK(rules.reload());
   EXPECT_EQ(rules.rules()->version, "first");
   EXPECT_EQ(rules.shadow()->version, "bold");
   write("rules.json", rules_text("second") + "}");
@@ -53,7 +54,7 @@ TEST_F(ActiveRulesTest, InvalidFileKeepsPreviousRulesAndReportsError) {
   EXPECT_NE(rules.load_error().find("first remains active"), std::string::npos)
       << rules.load_error();
   write("rules.json", rules_text("third"));
-  ASSERT_TRUE(rules.reload().ok());
+  ASSERT_OK(rules.reload());
   EXPECT_EQ(rules.rules()->version, "third");
   EXPECT_EQ(rules.load_error(), "");
 }
@@ -61,7 +62,7 @@ TEST_F(ActiveRulesTest, InvalidFileKeepsPreviousRulesAndReportsError) {
 TEST_F(ActiveRulesTest, ReloadsFileAfterWriteOrRename) {
   write("rules.json", rules_text("first"));
   ActiveRules rules({folder_ / "rules.json", {}});
-  ASSERT_TRUE(rules.reload().ok());
+  ASSERT_OK(rules.reload());
   std::mutex mutex;
   std::condition_variable reload_done;
   int reloads = 0;

@@ -11,6 +11,7 @@
 
 #include "tests/fakes/postgres/test_database.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -138,7 +139,7 @@ TEST_F(HistoryTest, LoadsOnlyNewestAttemptsAndDeletesExpiredOnes) {
   third.reset();
   const auto rows = database_->pool().query({"SELECT count(*) AS n FROM fraud.attempt"}, {},
                                             database_->deadline());
-  ASSERT_TRUE(rows.ok()) << rows.status();
+  ASSERT_OK(rows);
   EXPECT_EQ(rows->row_or_die().int64("n"), 0);
 }
 
@@ -164,12 +165,11 @@ TEST_F(HistoryTest, CountersOfSeveralInstancesConverge) {
 TEST_F(HistoryTest, UnrelatedLongTransactionDoesNotDelayPolling) {
   auto connection =
       postgres::Connection::open(database_->conninfo(), database_->clock(), database_->deadline());
-  ASSERT_TRUE(connection.ok()) << connection.status();
-  ASSERT_TRUE((*connection)
-                  ->run("SET idle_in_transaction_session_timeout = 0; BEGIN;"
-                        " SELECT pg_current_xact_id()",
-                        database_->deadline())
-                  .ok());
+  ASSERT_OK(connection);
+  ASSERT_OK((*connection)
+                ->run("SET idle_in_transaction_session_timeout = 0; BEGIN;"
+                      " SELECT pg_current_xact_id()",
+                      database_->deadline()));
   auto first = start({.poll_interval_ms = 5});
   auto second = start({.poll_interval_ms = 5});
   ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));

@@ -5,6 +5,8 @@
 
 #include <fstream>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::fraud_detection {
 namespace {
 
@@ -27,7 +29,7 @@ TEST_F(IpCountriesTest, FindsCountryOfContainingRange) {
                               "# comment\n16777216,16777471,AU\n16777472,16778239,??\n"
                               "3405803776,3405804031,NZ\n"),
                          file("6", "2001:200::,2001:200:ffff:ffff:ffff:ffff:ffff:ffff,JP\n")});
-  ASSERT_TRUE(countries.ok()) << countries.status();
+  ASSERT_OK(countries);
   EXPECT_EQ(countries->size(), 3u);
   EXPECT_EQ(country_of(*countries, "1.0.0.0"), "AU");
   EXPECT_EQ(country_of(*countries, "1.0.0.255"), "AU");

@@ -4,6 +4,7 @@
 
 #include "base/status.h"
 #include "tests/fakes/fraud_detection/test_orders.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -14,7 +15,7 @@ constexpr std::string_view kValidRules =
 
 TEST(RulesFile, ParsesValidFile) {
   const auto rules = parse_rules(kValidRules);
-  ASSERT_TRUE(rules.ok()) << rules.status();
+  ASSERT_OK(rules);
   EXPECT_EQ(rules->version, "v1");
   EXPECT_EQ(rules->review_from, 0.4);
   EXPECT_EQ(rules->reject_from, 0.7);
@@ -28,7 +29,7 @@ TEST(RulesFile, ParsesValidFile) {
 TEST(RulesFile, ParsesExchangeRates) {
   const auto rules =
       parse_rules(R"({"units_per_euro":{"ARS":1700},)" + std::string(kValidRules.substr(1)));
-  ASSERT_TRUE(rules.ok()) << rules.status();
+  ASSERT_OK(rules);
   EXPECT_EQ(rules->rates, (ExchangeRates{{"ARS", 1'700}}));
 }
 

@@ -13,6 +13,7 @@
 #include "rpc/call_context.h"
 #include "rpc/client.h"
 #include "tests/fakes/base/fake_clock.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -24,7 +25,7 @@ class ServiceTest : public ::testing::Test {
   void SetUp() override {
     service_.register_on(server_);
     const auto port = server_.start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     client_ = std::make_unique<rpc::Client>(
         rpc::Client::Config{.peer = "fraud", .addresses = {"127.0.0.1:" + std::to_string(*port)}},
         clock_, random_);
@@ -100,7 +101,7 @@ class ServiceTest : public ::testing::Test {
 
 TEST_F(ServiceTest, ApprovesOrdinaryOrder) {
   const auto reply = score({});
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE);
   EXPECT_EQ(reply->score(), 0);
   EXPECT_EQ(reply->reasons_size(), 0);
@@ -111,7 +112,7 @@ TEST_F(ServiceTest, ApprovesOrdinaryOrder) {
 
 TEST_F(ServiceTest, RejectsSuspiciousOrderWithReasons) {
   const auto reply = score({.email = "X@Mailinator.com", .amount_minor = 108'900, .quantity = 99});
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_EQ(reply->verdict(), fraud::VERDICT_REJECT);
   EXPECT_GE(reply->reasons_size(), 2);
 }
@@ -120,7 +121,7 @@ TEST_F(ServiceTest, RejectsBurstOfOneCardWithManyEmails) {
   fraud::Verdict last = fraud::VERDICT_UNSPECIFIED;
   for (int i = 0; i < 8; ++i) {
     const auto reply = score({.email = "thief" + std::to_string(i) + "@example.com"});
-    ASSERT_TRUE(reply.ok()) << reply.status();
+    ASSERT_OK(reply);
     last = reply->verdict();
   }
   EXPECT_EQ(last, fraud::VERDICT_REJECT);
@@ -136,9 +137,9 @@ TEST_F(ServiceTest, RejectsCardTestingBurstButApprovesOtherNetworks) {
                               .card = "stolen card " + n,
                               .ip = "203.0.113." + std::to_string(1 + i % 4),
                               .line1 = n + " Road"});
-    ASSERT_TRUE(reply.ok()) << reply.status();
+    ASSERT_OK(reply);
     if (i % 2 == 0) {
-      ASSERT_TRUE(report({"ord_" + std::to_string(orders_)}).ok());
+      ASSERT_OK(report({"ord_" + std::to_string(orders_)}));
     }
     rejected += reply->verdict() == fraud::VERDICT_REJECT ? 1 : 0;
     if (i >= 20) {
@@ -149,7 +150,7 @@ TEST_F(ServiceTest, RejectsCardTestingBurstButApprovesOtherNetworks) {
                               .card = "own card " + n,
                               .ip = "198.51." + n + ".9",
                               .line1 = n + " Lane"});
-    ASSERT_TRUE(other.ok()) << other.status();
+    ASSERT_OK(other);
     EXPECT_EQ(other->verdict(), fraud::VERDICT_APPROVE) << "shopper " << i;
   }
   EXPECT_GE(rejected, 35);
@@ -167,7 +168,7 @@ TEST_F(ServiceTest, ApprovesManyShoppersAtOneAddressAndNetwork) {
                               .line1 = "Campus Hall",
                               .line2 = i % 2 == 0 ? "" : "Room " + n,
                               .gift_to = "Family " + n});
-    ASSERT_TRUE(reply.ok()) << reply.status();
+    ASSERT_OK(reply);
     EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE) << "student " << i;
   }
 }
@@ -175,24 +176,24 @@ TEST_F(ServiceTest, ApprovesManyShoppersAtOneAddressAndNetwork) {
 TEST_F(ServiceTest, ReportedDeclinesAffectNextAttempt) {
   std::vector<std::string> declined;
   for (int i = 0; i < 3; ++i) {
-    ASSERT_TRUE(score({}).ok());
+    ASSERT_OK(score({}));
     declined.push_back("ord_" + std::to_string(orders_));
   }
   const auto first_report = report(declined);
-  ASSERT_TRUE(first_report.ok()) << first_report.status();
+  ASSERT_OK(first_report);
   EXPECT_EQ(first_report->counted(), 3u);
   EXPECT_EQ(report(declined)->counted(), 0u) << "duplicate report";
   EXPECT_EQ(report({"ord_nobody_knows"})->counted(), 0u);
   const auto reply = score({});
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_EQ(reply->reasons(0), "card_declines");
   EXPECT_FALSE(report(std::vector<std::string>(257, "x")).ok()) << "more than 256 orders";
 }
 
 TEST_F(ServiceTest, DeclinesUnderVictimsEmailAffectOnlyNewCardsOnAttackersNetwork) {
   for (int i = 0; i < 30; ++i) {
-    ASSERT_TRUE(score({.card = "made up " + std::to_string(i), .ip = "203.0.113.66"}).ok());
-    ASSERT_TRUE(report({"ord_" + std::to_string(orders_)}).ok());
+    ASSERT_OK(score({.card = "made up " + std::to_string(i), .ip = "203.0.113.66"}));
+    ASSERT_OK(report({"ord_" + std::to_string(orders_)}));
   }
   EXPECT_EQ(score({.ip = "198.51.100.7"})->score(), 0);
   EXPECT_EQ(score({.ip = "203.0.113.7", .known_card = true})->score(), 0);
@@ -202,7 +203,7 @@ TEST_F(ServiceTest, DeclinesUnderVictimsEmailAffectOnlyNewCardsOnAttackersNetwor
 TEST_F(ServiceTest, RetriesOfOneIntentDoNotRaiseVelocity) {
   for (int i = 0; i < 30; ++i) {
     const auto reply = score({.intent = "one purchase"});
-    ASSERT_TRUE(reply.ok()) << reply.status();
+    ASSERT_OK(reply);
     EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE) << "attempt " << i;
   }
 }
@@ -212,7 +213,7 @@ TEST_F(ServiceTest, PublicTestCardIsNotCounted) {
     const std::string n = std::to_string(i);
     const auto reply =
         score({.email = "tester" + n + "@example.com", .bin = "400000", .line1 = n + " Street"});
-    ASSERT_TRUE(reply.ok()) << reply.status();
+    ASSERT_OK(reply);
     EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE) << "attempt " << i;
   }
 }
@@ -226,14 +227,14 @@ TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
   std::ofstream(file) << R"({"version":"strict","review_from":0.1,"reject_from":0.2,
       "rules":[{"code":"anything","when":{"amount":1},"weight":0.9}]})";
   ActiveRules rules({{}, file});
-  ASSERT_TRUE(rules.reload().ok()) << rules.load_error();
+  ASSERT_OK(rules.reload()) << rules.load_error();
   const IpCountries ip_countries;
   Service service({}, {clock, metrics, fraud_key, rules, ip_countries});
   checkers::OrderRegistry registry({.host = "fraud"}, clock);
   rpc::Server server({.listen = "127.0.0.1:0"}, clock, &registry);
   service.register_on(server);
   const auto port = server.start();
-  ASSERT_TRUE(port.ok()) << port.status();
+  ASSERT_OK(port);
   base::SystemRandom random;
   rpc::Client client({.peer = "fraud", .addresses = {"127.0.0.1:" + std::to_string(*port)}}, clock,
                      random);
@@ -247,7 +248,7 @@ TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
   init.mutable_amount()->set_currency("EUR");
   init.mutable_amount()->set_minor(1'000);
   const auto reply = client.call_and_wait(fraud::kInit, init, options);
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_EQ(reply->score().verdict(), fraud::VERDICT_APPROVE);
   EXPECT_EQ(reply->score().rules_version(), built_in_rules().version);
   const std::string text = metrics.render();
@@ -259,7 +260,7 @@ TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
 }
 
 TEST_F(ServiceTest, MetricsCountVerdictsWithoutPersonalData) {
-  ASSERT_TRUE(score({}).ok());
+  ASSERT_OK(score({}));
   const std::string text = metrics_.render();
   EXPECT_NE(text.find(R"(bookstore_fraud_scored_total{verdict="approve"} 1)"), std::string::npos)
       << text;

@@ -8,6 +8,7 @@
 #include "rpc/client.h"
 #include "tests/fakes/postgres/test_database.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::inventory {
 namespace {
@@ -23,16 +24,16 @@ class InventoryServiceTest : public ::testing::Test {
     for (const char* reset :
          {"TRUNCATE inventory.stock, inventory.adjustment, inventory.participant",
           "UPDATE inventory.fencing_token SET highest = 0"}) {
-      ASSERT_TRUE(pool.query({reset}, {}, deadline()).ok());
+      ASSERT_OK(pool.query({reset}, {}, deadline()));
     }
     const auto imported =
         pool.query({"SELECT inventory.import_stock('{emma}', '{2}')"}, {}, deadline());
-    ASSERT_TRUE(imported.ok()) << imported.status();
+    ASSERT_OK(imported);
     store_ = std::make_unique<Store>(pool, "inventory");
     server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_);
     add_service(*server_, *store_, metrics_);
     const auto port = server_->start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     client_ = std::make_unique<rpc::Client>(
         rpc::Client::Config{.peer = "inventory",
                             .addresses = {"127.0.0.1:" + std::to_string(*port)}},
@@ -62,7 +63,7 @@ TEST_F(InventoryServiceTest, ReturnsOneResultPerOrder) {
     line.set_quantity(2);
   }
   const auto prepared = client_->call_and_wait(wire::kPrepare, prepare, {.deadline = deadline()});
-  ASSERT_TRUE(prepared.ok()) << prepared.status();
+  ASSERT_OK(prepared);
   ASSERT_EQ(prepared->orders_size(), 2);
   EXPECT_EQ(prepared->orders(0).state(), contracts::common::PARTICIPANT_STATE_PREPARED);
   EXPECT_EQ(prepared->orders(1).state(), contracts::common::PARTICIPANT_STATE_VOTED_NO);
@@ -75,11 +76,11 @@ TEST_F(InventoryServiceTest, ReturnsOneResultPerOrder) {
   finish.set_fence(1);
   finish.add_orders()->set_order_id(prepare.orders(0).order_id());
   const auto committed = client_->call_and_wait(wire::kCommit, finish, {.deadline = deadline()});
-  ASSERT_TRUE(committed.ok()) << committed.status();
+  ASSERT_OK(committed);
   EXPECT_EQ(committed->orders(0).state(), contracts::common::PARTICIPANT_STATE_COMMITTED);
   const telemetry::CapturedLog log;
   const auto aborted = client_->call_and_wait(wire::kAbort, finish, {.deadline = deadline()});
-  ASSERT_TRUE(aborted.ok()) << aborted.status();
+  ASSERT_OK(aborted);
   EXPECT_EQ(aborted->orders(0).state(), contracts::common::PARTICIPANT_STATE_PROTOCOL_VIOLATION);
   EXPECT_THAT(log.lines_of("protocol_violation"),
               ::testing::ElementsAre(::testing::HasSubstr(

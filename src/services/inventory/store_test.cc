@@ -5,6 +5,7 @@
 
 #include "gmock/gmock.h"
 #include "tests/fakes/inventory/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::inventory {
 namespace {
@@ -332,8 +333,8 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
   std::vector<postgres::Lease> sessions;
   for (int t = 0; t < kThreads; ++t) {
     auto session = pool_->acquire(deadline());
-    ASSERT_TRUE(session.ok()) << session.status();
-    ASSERT_TRUE((*session)->query({"SELECT pg_stat_force_next_flush()"}, {}, deadline()).ok());
+    ASSERT_OK(session);
+    ASSERT_OK((*session)->query({"SELECT pg_stat_force_next_flush()"}, {}, deadline()));
     sessions.push_back(*std::move(session));
   }
   sessions.clear();

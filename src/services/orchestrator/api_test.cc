@@ -9,6 +9,7 @@
 #include "orchestrator/health/platform_key_check.h"
 #include "telemetry/log.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -200,9 +201,9 @@ TEST_F(HttpApiTest, ServesBooksAndCountsRequestsInMetrics) {
 TEST_F(HttpApiTest, PlatformKeyCheckRejectsDifferentKey) {
   sql("TRUNCATE orders.key_check");
   const keys::PlatformKey other(crypto::Secret(std::string(32, 'o')));
-  EXPECT_TRUE(check_platform_key(platform_->backends.pool, *platform_->key.current()).ok())
+  EXPECT_OK(check_platform_key(platform_->backends.pool, *platform_->key.current()))
       << "the first check stores the key's check value";
-  EXPECT_TRUE(check_platform_key(platform_->backends.pool, *platform_->key.current()).ok());
+  EXPECT_OK(check_platform_key(platform_->backends.pool, *platform_->key.current()));
   EXPECT_EQ(check_platform_key(platform_->backends.pool, other).code(),
             absl::StatusCode::kFailedPrecondition);
   sql("TRUNCATE orders.key_check");

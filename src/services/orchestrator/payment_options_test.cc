@@ -6,6 +6,7 @@
 
 #include "base/file.h"
 #include "configuration/option_table.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -26,7 +27,7 @@ TEST(PaymentOptions, WebhookFileHasOneSigningSecretPerLine) {
       .set("stripe-publishable-key", "pk_test_xyz")
       .set("stripe-webhook-secret-file", file);
   const auto load = [&](const char* text) {
-    EXPECT_TRUE(base::write_file(file, text, {.mode = 0600, .durable = false}).ok());
+    EXPECT_OK(base::write_file(file, text, {.mode = 0600, .durable = false}));
     return read_payment_options(values);
   };
   const PaymentOptions options = load("whsec_new\r\n\nwhsec_old\n").value();

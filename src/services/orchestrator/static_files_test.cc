@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "tests/fakes/orchestrator/platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -60,7 +61,7 @@ class StaticFilesTest : public ::testing::Test {
 TEST_F(StaticFilesTest, PagesAreReturnedWithMessagesAndSameOriginPolicy) {
   build();
   const auto pages = load();
-  ASSERT_TRUE(pages.ok());
+  ASSERT_OK(pages);
   EXPECT_EQ(pages->templates.at("/orders/{id}"), "<!doctype html>");
   EXPECT_EQ(pages->messages.at("de").at("static.more"), "Mehr");
   EXPECT_TRUE(pages->messages.contains(catalogue_routes::kDefaultPageLanguage));
@@ -79,7 +80,7 @@ TEST_F(StaticFilesTest, PagesAreReturnedWithMessagesAndSameOriginPolicy) {
 
 TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
   build();
-  ASSERT_TRUE(load().ok());
+  ASSERT_OK(load());
   const http::Response gzipped = get("/app-3f9a.js", {{"Accept-Encoding", "br, gzip"}});
   EXPECT_EQ(gzipped.headers.get("Content-Encoding"), "gzip");
   EXPECT_LT(gzipped.body.size(), 200u);
@@ -91,7 +92,7 @@ TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
 TEST_F(StaticFilesTest, ServesBrotliFileOnlyToClientsThatAcceptIt) {
   build();
   write("app-3f9a.js.br", "compressed");
-  ASSERT_TRUE(load().ok());
+  ASSERT_OK(load());
   const http::Response brotli = get("/app-3f9a.js", {{"Accept-Encoding", "gzip, br"}});
   const http::Response gzipped = get("/app-3f9a.js", {{"Accept-Encoding", "gzip, br;q=0"}});
   EXPECT_EQ(brotli.body, "compressed");
@@ -103,7 +104,7 @@ TEST_F(StaticFilesTest, ServesBrotliFileOnlyToClientsThatAcceptIt) {
 TEST_F(StaticFilesTest, ServesOnlyListedFiles) {
   build();
   write("secret.txt", "s");
-  ASSERT_TRUE(load().ok());
+  ASSERT_OK(load());
   for (const char* path : {"/secret.txt", "/routes.json", "/../routes.json", "/order.html"})
     EXPECT_EQ(router_.match("GET", path).kind, http::Router::Match::Kind::kNotFound) << path;
 }

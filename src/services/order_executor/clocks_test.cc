@@ -4,6 +4,7 @@
 #include "order_executor/clock/cluster_clock.h"
 #include "order_executor/coordinator/order_clocks.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -41,7 +42,7 @@ TEST(ClockCheckpoint, CorruptFileIsIgnored) {
   SimulatedDisk disk(1);
   EXPECT_FALSE(load_clock_checkpoint(disk));
   const ClusterClock::Checkpoint checkpoint{"boot", -5, 7};
-  ASSERT_TRUE(save_clock_checkpoint(disk, checkpoint).ok());
+  ASSERT_OK(save_clock_checkpoint(disk, checkpoint));
   EXPECT_EQ(load_clock_checkpoint(disk), checkpoint);
   for (uint64_t offset = 0; offset < disk.contents("clock-checkpoint").size(); ++offset) {
     disk.flip_bit("clock-checkpoint", offset);

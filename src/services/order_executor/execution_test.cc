@@ -16,6 +16,7 @@
 #include "payment/service.h"
 #include "tests/fakes/order_executor/bootstrapped_disk.h"
 #include "tests/fakes/payment/intent_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -37,7 +38,7 @@ class Executor {
     const auto started =
         node_.start([this](const auto& transitions) { projector_.add(transitions); },
                     [](const auto& reason) { ADD_FAILURE() << reason; }, notes);
-    EXPECT_TRUE(started.ok()) << started;
+    EXPECT_OK(started);
     projector_.start([this](const auto& ids) {
       node_.projected(ids);
       const std::lock_guard lock(mutex_);
@@ -70,7 +71,7 @@ class Executor {
     Node::Config config;
     config.replica.driver.snapshot_every = 15;
     config.replica.driver.log.segment_size = 4'096;
-    config.on_snapshot = [](const auto& report) { EXPECT_TRUE(report.status.ok()); };
+    config.on_snapshot = [](const auto& report) { EXPECT_OK(report.status); };
     return config;
   }
 
@@ -145,7 +146,7 @@ class ExecutionTest : public payment::IntentFixture {
     claim.total = {"EUR", 1'000 * static_cast<int64_t>(quantity)};
     claim.lease_ms = 5'000;
     const auto held = rows_->claim(claim, deadline());
-    EXPECT_TRUE(held.ok()) << held.status();
+    EXPECT_OK(held);
     orders::Outcome outcome;
     outcome.order_id = claim.order_id;
     outcome.attempt = 1;
@@ -156,12 +157,10 @@ class ExecutionTest : public payment::IntentFixture {
     EXPECT_TRUE(rows_->write_outcome(outcome, deadline()).value_or(false));
     const std::string token = vault_card(claim.order_id.value);
     if (authorised) authorise({claim.order_id.value, token, claim.total});
-    EXPECT_TRUE(rows_
-                    ->end_payment_wait({.order_id = claim.order_id,
-                                        .to = State::kSubmitting,
-                                        .accept_before_ms = accept_before_ms},
-                                       deadline())
-                    .ok());
+    EXPECT_OK(rows_->end_payment_wait({.order_id = claim.order_id,
+                                       .to = State::kSubmitting,
+                                       .accept_before_ms = accept_before_ms},
+                                      deadline()));
     return {claim.order_id,  {{book, quantity}},       claim.total,
             token,           ShippingClass::kStandard, causality::VectorClock().encode(),
             accept_before_ms};

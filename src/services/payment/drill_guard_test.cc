@@ -2,6 +2,7 @@
 
 #include "payment/refunds/sandbox_refunds.h"
 #include "tests/fakes/payment/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -30,7 +31,7 @@ TEST_F(DrillGuardTest, DrillReadsTheSandboxButChangesNothingUntilItEnds) {
   EXPECT_EQ(sandbox.read_intent(id, {deadline()}).value().status,
             IntentStatus::kRequiresConfirmation);
   sql({"SELECT executor.end_drill()"});
-  EXPECT_TRUE(sandbox.confirm_intent(id, "confirm", {deadline()}).ok());
+  EXPECT_OK(sandbox.confirm_intent(id, "confirm", {deadline()}));
 }
 
 TEST_F(DrillGuardTest, UnreadableDatabaseAllowsNoChange) {

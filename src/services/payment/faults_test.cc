@@ -9,6 +9,7 @@
 #include "tests/fakes/payment/flaky_intents.h"
 #include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -73,7 +74,7 @@ class FaultsTest : public IntentFixture {
         return {.code = ResultCode::kVotedNo, .reason = result.decline_code};
     }
     const auto results = payments_->call(phase, 1, {call}, deadline());
-    EXPECT_TRUE(results.ok()) << results.status();
+    EXPECT_OK(results);
     return results.ok() ? results->front() : OrderResult{};
   }
   // Retries while the result is kPending, as the coordinator does. Counts those results in
@@ -270,11 +271,11 @@ TEST_F(FaultsTest, RetriesDoNotStarveFirstAttempts) {
     send_one(Phase::kPrepare, call);
     arm(call, "any", "silent", 60'000);
   }
-  ASSERT_TRUE(payments_->call(Phase::kCommit, 1, unresponsive, deadline()).ok());
+  ASSERT_OK(payments_->call(Phase::kCommit, 1, unresponsive, deadline()));
   const auto expiry = deadline();
   while (payments_->provider_counters().unknown < 2) ASSERT_FALSE(expiry.passed(clock_));
   // The retries run in the retry pool, which leaves the first-attempt pool free.
-  ASSERT_TRUE(payments_->call(Phase::kCommit, 1, unresponsive, deadline()).ok());
+  ASSERT_OK(payments_->call(Phase::kCommit, 1, unresponsive, deadline()));
   expect_charged_once(new_call());
   EXPECT_EQ(payments_->provider_counters().unknown, 2u);
 }

@@ -8,6 +8,7 @@
 #include "gmock/gmock.h"
 #include "tests/fakes/payment/flaky_intents.h"
 #include "tests/fakes/payment/intent_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -44,7 +45,7 @@ class PaymentsTest : public IntentFixture {
   std::vector<OrderResult> send_batch(Phase phase, uint64_t fence,
                                       const std::vector<OrderCall>& orders) {
     auto results = payments_->call(phase, fence, orders, deadline());
-    EXPECT_TRUE(results.ok()) << results.status();
+    EXPECT_OK(results);
     return results.ok() ? *std::move(results) : std::vector<OrderResult>(orders.size());
   }
   OrderResult send_one(Phase phase, uint64_t fence, const OrderCall& order) {

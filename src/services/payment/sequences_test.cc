@@ -22,6 +22,7 @@
 #include "tests/fakes/payment/in_memory_payments.h"
 #include "tests/fakes/payment/intent_sequences.h"
 #include "tests/fakes/payment/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -253,7 +254,7 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
     calls.reserve(batch.size());
     for (const ActiveOrder& order : batch) calls.push_back(order.call);
     const auto results = payments_->call(last_phase, fence, calls, deadline());
-    ASSERT_TRUE(results.ok()) << results.status();
+    ASSERT_OK(results);
     const auto in_memory_results =
         send_batch(in_memory, lossy_in_memory_provider.flaky, last_phase, fence, calls);
     const bool reply_lost = random.below(20) == 0;
@@ -298,11 +299,11 @@ TEST_F(PaymentSequences, EmptyBatchDoesNotRaiseFencingToken) {
   InMemoryIntents provider;
   const std::vector<OrderCall> orders = {{new_order(), "", kSequencesPrice, {}}};
 
-  ASSERT_TRUE(payments_->call(Phase::kAbort, 2, {}, deadline()).ok());
+  ASSERT_OK(payments_->call(Phase::kAbort, 2, {}, deadline()));
   EXPECT_TRUE(send_batch(in_memory, provider, Phase::kAbort, 2, {}).empty());
 
   const auto results = payments_->call(Phase::kAbort, 1, orders, deadline());
-  ASSERT_TRUE(results.ok()) << results.status();
+  ASSERT_OK(results);
   EXPECT_EQ((*results)[0].code, ResultCode::kAborted);
   EXPECT_EQ(send_batch(in_memory, provider, Phase::kAbort, 1, orders)[0].code,
             ResultCode::kAborted);

@@ -6,6 +6,7 @@
 #include "rpc/client.h"
 #include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/payment/tokenise_contract.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -25,7 +26,7 @@ class PaymentServiceTest : public IntentFixture {
     add_recovery_methods(*server_, *sandbox_, *payments_);
     refund_methods_->add_to(*server_);
     const auto port = server_->start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     client_ = std::make_unique<rpc::Client>(
         rpc::Client::Config{.peer = "payment", .addresses = {"127.0.0.1:" + std::to_string(*port)}},
         clock_, random_);
@@ -53,7 +54,7 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   const auto tokenised =
       client_->call_and_wait(wire::kTokenise, card_of(order, "4242424242424242"),
                              {.deadline = deadline(), .order = {order, {1, 0}, recorder}});
-  ASSERT_TRUE(tokenised.ok()) << tokenised.status();
+  ASSERT_OK(tokenised);
   EXPECT_EQ(tokenised->last4(), "4242");
   EXPECT_EQ(recorder->clock().at("payment"), 2u);  // One receive event and one send event.
 
@@ -67,7 +68,7 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   prepare_order.mutable_amount()->set_minor(2599);
   prepare_order.set_clock(recorder->clock().encode());
   const auto prepared = client_->call_and_wait(wire::kPrepare, prepare, {.deadline = deadline()});
-  ASSERT_TRUE(prepared.ok()) << prepared.status();
+  ASSERT_OK(prepared);
   EXPECT_EQ(prepared->orders(0).state(), contracts::common::PARTICIPANT_STATE_PREPARED);
   EXPECT_EQ(causality::VectorClock::decode(prepared->orders(0).clock())->at("payment"), 4u);
 
@@ -77,10 +78,10 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   finished.set_order_id(order);
   *finished.mutable_amount() = prepare_order.amount();
   const auto committed = client_->call_and_wait(wire::kCommit, finish, {.deadline = deadline()});
-  ASSERT_TRUE(committed.ok()) << committed.status();
+  ASSERT_OK(committed);
   EXPECT_EQ(committed->orders(0).state(), contracts::common::PARTICIPANT_STATE_COMMITTED);
   const auto aborted = client_->call_and_wait(wire::kAbort, finish, {.deadline = deadline()});
-  ASSERT_TRUE(aborted.ok()) << aborted.status();
+  ASSERT_OK(aborted);
   EXPECT_EQ(aborted->orders(0).reason(), "was_committed");
 }
 
@@ -92,7 +93,7 @@ TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
   wire::ListProviderOperationsRequest request;
   auto page =
       client_->call_and_wait(wire::kListProviderOperations, request, {.deadline = deadline()});
-  ASSERT_TRUE(page.ok()) << page.status();
+  ASSERT_OK(page);
   ASSERT_EQ(page->operations_size(), 1);
   EXPECT_EQ(page->operations(0).order_id(), order);
   EXPECT_EQ(page->operations(0).key_hash(), key_hash);
@@ -101,7 +102,7 @@ TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
   EXPECT_EQ(page->provider(), "sandbox");
   request.set_page_token(page->operations(0).key());
   page = client_->call_and_wait(wire::kListProviderOperations, request, {.deadline = deadline()});
-  ASSERT_TRUE(page.ok()) << page.status();
+  ASSERT_OK(page);
   EXPECT_EQ(page->operations_size(), 0);
 }
 
@@ -114,7 +115,7 @@ TEST_F(PaymentServiceTest, SatisfiesTokeniseContract) {
 TEST_F(PaymentServiceTest, DeclinedCardIsNormalResponse) {
   const auto declined = client_->call_and_wait(
       wire::kTokenise, card_of(new_order(), "4000000000000127"), {.deadline = deadline()});
-  ASSERT_TRUE(declined.ok()) << declined.status();
+  ASSERT_OK(declined);
   EXPECT_EQ(declined->decline_code(), "incorrect_cvc");
   EXPECT_EQ(declined->token(), "");
 }
@@ -129,7 +130,7 @@ TEST_F(PaymentServiceTest, ReturnsRetryableErrorWhenDatabaseIsDown) {
   add_recovery_methods(server, *sandbox_, *payments_);
   refund_methods_->add_to(server);
   const auto port = server.start();
-  ASSERT_TRUE(port.ok()) << port.status();
+  ASSERT_OK(port);
   rpc::Client client({.peer = "payment", .addresses = {"127.0.0.1:" + std::to_string(*port)}},
                      clock_, random_);
   const auto failed = client.call_and_wait(

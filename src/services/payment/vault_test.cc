@@ -12,6 +12,7 @@
 #include "payment/payments.h"
 #include "tests/fakes/payment/in_memory_intents.h"
 #include "tests/fakes/payment/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -38,7 +39,7 @@ class VaultTest : public PaymentFixture {
                                          .cvc = "987",
                                          .clock = clock},
                                         deadline());
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     return reply.ok() ? *reply : TokeniseReply{};
   }
   std::unique_ptr<Vault> vault_;
@@ -183,7 +184,7 @@ TEST_F(VaultSweeperTest, DeletesCardOnlyWhenOrderIsTerminal) {
   telemetry::Registry metrics;
   VaultSweeper sweeper(*pool_, manual_config(), metrics);
   const auto swept = sweeper.sweep(deadline());
-  ASSERT_TRUE(swept.ok()) << swept.status();
+  ASSERT_OK(swept);
   EXPECT_EQ(swept->ended, 8u);
   EXPECT_EQ(swept->unreferenced, 0u);
   for (const auto& token : kept) EXPECT_TRUE(card_exists(token));
@@ -210,7 +211,7 @@ TEST_F(VaultSweeperTest, DeletesUnreferencedCardAfterOneHour) {
   telemetry::Registry metrics;
   VaultSweeper sweeper(*pool_, manual_config(), metrics);
   const auto swept = sweeper.sweep(deadline());
-  ASSERT_TRUE(swept.ok()) << swept.status();
+  ASSERT_OK(swept);
   EXPECT_EQ(swept->ended, 0u);
   EXPECT_EQ(swept->unreferenced, 2u);
   EXPECT_TRUE(card_exists(young));
@@ -229,7 +230,7 @@ TEST_F(VaultSweeperTest, EndedPaymentTriggersSweep) {
   sql(kOrder, {order, "failed", token});
   const OrderCall call{order, token, {"EUR", 2599}, {}};
   EXPECT_TRUE(card_exists(token));
-  ASSERT_TRUE(payments.call(Phase::kAbort, 1, {call}, deadline()).ok());
+  ASSERT_OK(payments.call(Phase::kAbort, 1, {call}, deadline()));
   const auto expiry = deadline();
   while (card_exists(token)) ASSERT_FALSE(expiry.passed(clock_));
 }

@@ -15,6 +15,7 @@
 #include "suggestions/vectors/book_text.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -42,7 +43,7 @@ class SuggestionsService : public testing::Test {
                     clock_, metrics_);
     search_->register_on(*server_);
     const auto port = server_->start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     client_.emplace(rpc::Client::Config{.peer = "suggestions",
                                         .addresses = {"127.0.0.1:" + std::to_string(*port)}},
                     clock_, random_);
@@ -55,11 +56,11 @@ class SuggestionsService : public testing::Test {
   void index(const Book& book, float tilt, int64_t stock = 5) {
     catalogue_->put(book, stock);
     auto pending = store_->pending("", 100, deadline());
-    ASSERT_TRUE(pending.ok()) << pending.status();
+    ASSERT_OK(pending);
     for (const auto& next : *pending) {
       const Store::Embedded row{next.book.id, next.book_revision, text_hash(book_text(next.book)),
                                 TestCatalogue::direction(0, tilt)};
-      ASSERT_TRUE(store_->save({&row, 1}, deadline()).ok());
+      ASSERT_OK(store_->save({&row, 1}, deadline()));
     }
   }
   base::Deadline deadline() const { return base::Deadline::after(clock_, 20'000); }
@@ -118,9 +119,9 @@ class SuggestionsService : public testing::Test {
 };
 
 TEST_F(SuggestionsService, SuggestReturnsNearestInStockBooksWithReasons) {
-  ASSERT_TRUE(init("ord_1", {"dune"}).ok());
+  ASSERT_OK(init("ord_1", {"dune"}));
   const auto reply = suggest("ord_1");
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_THAT(ids(*reply), ElementsAre("hyperion", "walden"));
   EXPECT_EQ(reply->suggestions(0).title(), "Hyperion");
   EXPECT_EQ(reply->suggestions(0).authors(0), "Dan Simmons");
@@ -132,28 +133,25 @@ TEST_F(SuggestionsService, SuggestReturnsNearestInStockBooksWithReasons) {
 
 TEST_F(SuggestionsService, SuggestRequiresInit) {
   EXPECT_EQ(suggest("ord_2").status().code(), absl::StatusCode::kFailedPrecondition);
-  ASSERT_TRUE(init("ord_2", {"hyperion", "hyperion", "nowhere"}).ok());
+  ASSERT_OK(init("ord_2", {"hyperion", "hyperion", "nowhere"}));
   EXPECT_THAT(ids(*suggest("ord_2")), ElementsAre("dune"));
 }
 
 TEST_F(SuggestionsService, SimilarReturnsOnlyRelatedNeighbours) {
   const auto reply = similar("walden");
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_THAT(ids(*reply), ElementsAre("dune"));
   EXPECT_EQ(code(similar("nowhere").status()), "unknown_book");
   EXPECT_EQ(code(similar("no such id!").status()), "bad_book_id");
 }
 
 TEST_F(SuggestionsService, ExcludedBookDisappearsFromCachedListsButNotFromSearch) {
-  ASSERT_TRUE(init("ord_6", {"dune"}).ok());
+  ASSERT_OK(init("ord_6", {"dune"}));
   ASSERT_THAT(ids(*similar("dune")), ElementsAre("hyperion", "walden"));
   ASSERT_THAT(ids(*suggest("ord_6")), ElementsAre("hyperion", "walden"));
-  ASSERT_TRUE(
-      TestDatabase::shared()
-          .pool()
-          .query({"INSERT INTO catalogue.suggestion_exclusion (book_id) VALUES ('hyperion')"}, {},
-                 deadline())
-          .ok());
+  ASSERT_OK(TestDatabase::shared().pool().query(
+      {"INSERT INTO catalogue.suggestion_exclusion (book_id) VALUES ('hyperion')"}, {},
+      deadline()));
   EXPECT_THAT(ids(*similar("dune")), ElementsAre("walden"));
   EXPECT_THAT(ids(*suggest("ord_6")), ElementsAre("walden"));
   api::SearchRequest request;
@@ -204,7 +202,7 @@ TEST_F(SuggestionsService, SearchReturnsNearestBooksMatchingFilters) {
     return client_->call_and_wait(api::kSearch, request, {.deadline = deadline()});
   };
   const auto reply = search({});
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   ASSERT_EQ(reply->hits_size(), 3);
   EXPECT_EQ(reply->hits(0).book_id(), "dune");
   EXPECT_NEAR(reply->hits(0).similarity(), 1, 1e-6);
@@ -222,7 +220,7 @@ TEST_F(SuggestionsService, SearchAppliesEachTradeFilter) {
   const postgres::Statement describe{
       "UPDATE catalogue.book SET binding = 'spiral', condition = 'good', publisher = 'Pelorus', "
       "series = 'Études', availability = 'out_of_print' WHERE book_id = 'walden'"};
-  ASSERT_TRUE(TestDatabase::shared().pool().query(describe, {}, deadline()).ok());
+  ASSERT_OK(TestDatabase::shared().pool().query(describe, {}, deadline()));
   std::vector<api::SearchRequest> requests(6);
   requests[0].set_binding("spiral");
   requests[1].set_condition("good");
@@ -235,7 +233,7 @@ TEST_F(SuggestionsService, SearchAppliesEachTradeFilter) {
     request.set_limit(3);  // Walden is only the fourth nearest book.
     SCOPED_TRACE(request.ShortDebugString());
     const auto reply = client_->call_and_wait(api::kSearch, request, {.deadline = deadline()});
-    ASSERT_TRUE(reply.ok()) << reply.status();
+    ASSERT_OK(reply);
     ASSERT_EQ(reply->hits_size(), 1);
     EXPECT_EQ(reply->hits(0).book_id(), "walden");
   }
@@ -266,13 +264,13 @@ TEST_F(SuggestionsService, LogsSlowSearch) {
                   metrics);
   service.register_on(server);  // The server requires a handler for every method of a service.
   const auto port = server.start();
-  ASSERT_TRUE(port.ok()) << port.status();
+  ASSERT_OK(port);
   rpc::Client client({.peer = "x", .addresses = {"127.0.0.1:" + std::to_string(*port)}}, clock_,
                      random_);
   api::SearchRequest request;
   request.set_query("sand");
   request.set_limit(1);
-  ASSERT_TRUE(client.call_and_wait(api::kSearch, request, {.deadline = deadline()}).ok());
+  ASSERT_OK(client.call_and_wait(api::kSearch, request, {.deadline = deadline()}));
   EXPECT_THAT(log.lines_of("search_slow"),
               ElementsAre("search_slow ms=300 mode=scan model=model.1"));
 }
@@ -293,7 +291,7 @@ TEST_F(SuggestionsService, IndexStatusReportsProgress) {
   catalogue_->put({"new", "New", {"Somebody"}, {}, ""});
   const auto reply = client_->call_and_wait(api::kIndexStatus, api::IndexStatusRequest(),
                                             {.deadline = deadline()});
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_EQ(reply->books(), 5u);
   EXPECT_EQ(reply->indexed(), 4u);
   EXPECT_EQ(reply->model_revision(), "model.1");

@@ -7,6 +7,7 @@
 #include "rpc/call_context.h"
 #include "rpc/client.h"
 #include "tests/fakes/base/fake_clock.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::transaction_verification {
 namespace {
@@ -24,7 +25,7 @@ class ServiceTest : public ::testing::Test {
                                             &registry_);
     service_->register_on(*server_);
     const auto port = server_->start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     client_ = std::make_unique<rpc::Client>(
         rpc::Client::Config{.peer = "verification",
                             .addresses = {"127.0.0.1:" + std::to_string(*port)}},
@@ -85,10 +86,10 @@ class ServiceTest : public ::testing::Test {
 
 TEST_F(ServiceTest, ValidOrderPassesBothChecks) {
   const auto billing = init("ord_1");
-  ASSERT_TRUE(billing.ok()) << billing.status();
+  ASSERT_OK(billing);
   EXPECT_EQ(billing->errors_size(), 0) << billing->ShortDebugString();
   const auto card = check_card("ord_1", "4242424242424242");
-  ASSERT_TRUE(card.ok()) << card.status();
+  ASSERT_OK(card);
   EXPECT_EQ(card->errors_size(), 0);
   EXPECT_EQ(card->card_brand(), "visa");
   EXPECT_EQ(recorder_->clock().at("verification"), 5u) << "two calls and the billing check";
@@ -96,12 +97,12 @@ TEST_F(ServiceTest, ValidOrderPassesBothChecks) {
 
 TEST_F(ServiceTest, InvalidFieldsAreReturnedWithPointersAndWithoutValues) {
   const auto billing = init("ord_1", "UK");
-  ASSERT_TRUE(billing.ok()) << billing.status();
+  ASSERT_OK(billing);
   ASSERT_EQ(billing->errors_size(), 1);
   EXPECT_EQ(billing->errors(0).pointer(), "/billing_address/country");
   EXPECT_EQ(billing->errors(0).code(), "unknown_country");
   const auto card = check_card("ord_1", "4242424242424241");
-  ASSERT_TRUE(card.ok()) << card.status();
+  ASSERT_OK(card);
   ASSERT_EQ(card->errors_size(), 1);
   EXPECT_EQ(card->errors(0).pointer(), "/card/number");
   EXPECT_EQ(card->errors(0).code(), "luhn_failed");
@@ -111,7 +112,7 @@ TEST_F(ServiceTest, InvalidFieldsAreReturnedWithPointersAndWithoutValues) {
 TEST_F(ServiceTest, ShippingAddressErrorsHaveOwnPointer) {
   EXPECT_EQ(init("ord_1", "DE", "10119")->errors_size(), 0);
   const auto reply = init("ord_2", "DE", "1011");
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   ASSERT_EQ(reply->errors_size(), 1);
   EXPECT_EQ(reply->errors(0).pointer(), "/shipping_address/postal_code");
 }
@@ -122,9 +123,9 @@ TEST_F(ServiceTest, UninitialisedOrderIsUnknown) {
 }
 
 TEST_F(ServiceTest, OrderExpiresAfterLifetime) {
-  ASSERT_TRUE(init("ord_1").ok());
+  ASSERT_OK(init("ord_1"));
   clock_.advance(59'999);
-  EXPECT_TRUE(check_card("ord_1", "4242424242424242").ok());
+  EXPECT_OK(check_card("ord_1", "4242424242424242"));
   clock_.advance(1);
   EXPECT_EQ(check_card("ord_1", "4242424242424242").status().code(),
             absl::StatusCode::kFailedPrecondition);
@@ -132,16 +133,16 @@ TEST_F(ServiceTest, OrderExpiresAfterLifetime) {
 
 TEST_F(ServiceTest, RejectsInitAtCapacityUntilOrderExpires) {
   serve({.orders_max = 1});
-  ASSERT_TRUE(init("ord_1").ok());
+  ASSERT_OK(init("ord_1"));
   const absl::Status rejected = init("ord_2").status();
   EXPECT_EQ(rejected.code(), absl::StatusCode::kResourceExhausted) << rejected;
   EXPECT_EQ(rpc::error_detail_of(rejected)->code, "too_many_orders");
   clock_.advance(60'000);
-  EXPECT_TRUE(init("ord_3").ok());
+  EXPECT_OK(init("ord_3"));
 }
 
 TEST_F(ServiceTest, RejectsOrderKeyThatDiffersFromMetadata) {
-  ASSERT_TRUE(init("ord_1").ok());
+  ASSERT_OK(init("ord_1"));
   verification::CheckCardRequest request;
   *request.mutable_order() = key("ord_2");
   const auto reply =
@@ -151,9 +152,9 @@ TEST_F(ServiceTest, RejectsOrderKeyThatDiffersFromMetadata) {
 }
 
 TEST_F(ServiceTest, MetricsCountResultsWithoutOrderData) {
-  ASSERT_TRUE(init("ord_1").ok());
-  ASSERT_TRUE(check_card("ord_1", "4242424242424242").ok());
-  ASSERT_TRUE(check_card("ord_1", "4242424242424241").ok());
+  ASSERT_OK(init("ord_1"));
+  ASSERT_OK(check_card("ord_1", "4242424242424242"));
+  ASSERT_OK(check_card("ord_1", "4242424242424241"));
   const std::string text = metrics_.render();
   EXPECT_NE(text.find(R"(bookstore_verification_checks_total{check="card",result="valid"} 1)"),
             std::string::npos)

@@ -9,6 +9,7 @@
 #include "gtest/gtest.h"
 #include "postgres/listener.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -32,14 +33,14 @@ class CatalogueStore : public testing::Test {
  protected:
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
-    ASSERT_TRUE(
-        database().pool().query({"TRUNCATE catalogue.book, inventory.stock"}, {}, deadline()).ok());
+    ASSERT_OK(
+        database().pool().query({"TRUNCATE catalogue.book, inventory.stock"}, {}, deadline()));
   }
   static TestDatabase& database() { return TestDatabase::shared(); }
   static base::Deadline deadline() { return database().deadline(); }
   UpsertReport upsert(const std::vector<Book>& books) {
     auto report = store().upsert(books, deadline());
-    EXPECT_TRUE(report.ok()) << report.status();
+    EXPECT_OK(report);
     return report.value_or(UpsertReport{});
   }
   static Store store() { return Store(database().pool()); }
@@ -51,7 +52,7 @@ TEST_F(CatalogueStore, GetReturnsUpsertedBook) {
   written.isbn13 = "9780261103573";
   upsert({written});
   const auto read = store().get("bk_1", deadline());
-  ASSERT_TRUE(read.ok()) << read.status();
+  ASSERT_OK(read);
   EXPECT_EQ(read->book, written);
   EXPECT_EQ(store().get("bk_2", deadline()).status().code(), absl::StatusCode::kNotFound);
 }
@@ -110,7 +111,7 @@ TEST_F(CatalogueStore, PaginationVisitsEveryBookOnceInEachSortOrder) {
       BrowseRequest request{.sort = sort, .limit = limit};
       do {
         const auto page = list_books(database().pool(), request, deadline());
-        ASSERT_TRUE(page.ok()) << page.status();
+        ASSERT_OK(page);
         ASSERT_LE(page->books.size(), limit);
         for (const ListedBook& listed : page->books) seen.push_back(sort_key(listed.book));
         request.cursor = page->next_cursor;
@@ -132,7 +133,7 @@ TEST_F(CatalogueStore, ListsTitlesInDescendingOrder) {
   upsert({book("a", "A"), book("b", "B"), book("c", "C")});
   const auto first =
       list_books(database().pool(), {.sort = Sort::kTitleDescending, .limit = 2}, deadline());
-  ASSERT_TRUE(first.ok()) << first.status();
+  ASSERT_OK(first);
   EXPECT_EQ(first->books.front().book.id, "c");
   const auto last =
       list_books(database().pool(), {.sort = Sort::kTitleDescending, .cursor = first->next_cursor},
@@ -145,7 +146,7 @@ TEST_F(CatalogueStore, PagePastEndIsEmpty) {
   upsert({book("a", "A")});
   for (const size_t number : {2, 1'000'000}) {
     const auto page = list_books(database().pool(), {.page = number}, deadline());
-    ASSERT_TRUE(page.ok()) << page.status();
+    ASSERT_OK(page);
     EXPECT_TRUE(page->books.empty() && page->next_cursor.empty());
   }
 }
@@ -168,7 +169,7 @@ TEST_F(CatalogueStore, ListReturnsOnlyBooksMatchingAllFilters) {
     do {
       const auto page = list_books(database().pool(),
                                    {.filters = filters, .limit = 2, .cursor = cursor}, deadline());
-      EXPECT_TRUE(page.ok()) << page.status();
+      EXPECT_OK(page);
       if (!page.ok()) return found;
       found += page->books.size();
       cursor = page->next_cursor;
@@ -187,12 +188,10 @@ TEST_F(CatalogueStore, ListReturnsOnlyBooksMatchingAllFilters) {
   EXPECT_EQ(count({.author = "..."}), 0u);
   EXPECT_EQ(count({.language = "en", .subject = "war", .price_minor_max = 1'010}), 2u);
   EXPECT_EQ(count({.in_stock = true}), 0u) << "no book has a stock row yet";
-  ASSERT_TRUE(database()
-                  .pool()
-                  .query({"SELECT inventory.import_stock(ARRAY['bk_100', 'bk_101', 'bk_102'], "
-                          "ARRAY[1, 1, 0])"},
-                         {}, deadline())
-                  .ok());
+  ASSERT_OK(
+      database().pool().query({"SELECT inventory.import_stock(ARRAY['bk_100', 'bk_101', 'bk_102'], "
+                               "ARRAY[1, 1, 0])"},
+                              {}, deadline()));
   EXPECT_EQ(count({.in_stock = true}), 2u);
   EXPECT_EQ(count({.language = "en", .in_stock = true}), 1u);
 }
@@ -200,7 +199,7 @@ TEST_F(CatalogueStore, ListReturnsOnlyBooksMatchingAllFilters) {
 TEST_F(CatalogueStore, CursorAtLastBookReturnsEmptyPage) {
   upsert({book("a", "A"), book("b", "B")});
   const auto page = list_books(database().pool(), {.cursor = "b"}, deadline());
-  ASSERT_TRUE(page.ok()) << page.status();
+  ASSERT_OK(page);
   EXPECT_TRUE(page->books.empty());
 }
 
@@ -213,11 +212,11 @@ TEST_F(CatalogueStore, RejectsUnknownCursor) {
 TEST_F(CatalogueStore, PriceLookupOmitsUnknownBooks) {
   upsert({book("a", "A"), book("b", "B")});
   auto lease = database().pool().acquire(deadline());
-  ASSERT_TRUE(lease.ok()) << lease.status();
+  ASSERT_OK(lease);
   postgres::Batch batch(**lease);
   const size_t at = Store::add_prices(batch, {"b", "nope", "a"});
   const auto results = batch.run(deadline());
-  ASSERT_TRUE(results.ok()) << results.status();
+  ASSERT_OK(results);
   const auto prices = Store::read_prices((*results)[at]).value();
   ASSERT_EQ(prices.size(), 2u);
   EXPECT_EQ(prices.at("a").title, "A");
@@ -227,7 +226,7 @@ TEST_F(CatalogueStore, PriceLookupOmitsUnknownBooks) {
 TEST_F(CatalogueStore, UpsertNotifiesListenersOnlyOnChange) {
   auto listener = postgres::Listener::open(database().conninfo(), {"catalogue_changed"},
                                            database().clock(), deadline());
-  ASSERT_TRUE(listener.ok()) << listener.status();
+  ASSERT_OK(listener);
   upsert({book("a", "A")});
   upsert({book("a", "A")});  // Unchanged, so there is no notification.
   upsert({book("a", "A changed")});
@@ -247,7 +246,7 @@ TEST_F(CatalogueStore, WritesJoinAndSplitWorks) {
   link.other_titles = {"Reefs"};
   upsert({link});
   EXPECT_EQ(work("a") + work("b") + work("c"), "aaa");
-  ASSERT_TRUE(remove_book("a", database().pool(), deadline()).ok());
+  ASSERT_OK(remove_book("a", database().pool(), deadline()));
   EXPECT_EQ(work("b") + work("c"), "");
   upsert({link});
   upsert({book("a", "Charts")});

@@ -5,6 +5,7 @@
 #include "catalogue/search/facet_counts.h"
 #include "catalogue/store.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -15,7 +16,7 @@ class TradeFields : public testing::Test {
 
   void SetUp() override {
     if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
-    ASSERT_TRUE(pool().query({"TRUNCATE catalogue.book, inventory.stock"}, {}, deadline()).ok());
+    ASSERT_OK(pool().query({"TRUNCATE catalogue.book, inventory.stock"}, {}, deadline()));
   }
   static postgres::Pool& pool() { return postgres::TestDatabase::shared().pool(); }
   static base::Deadline deadline() { return postgres::TestDatabase::shared().deadline(); }
@@ -27,7 +28,7 @@ class TradeFields : public testing::Test {
       each.price = {"EUR", 700};
     }
     const auto report = Store(pool()).upsert(books, deadline());
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
   }
   // Follows the cursors through all pages.
   static Ids listed(const Filters& filters) {
@@ -35,7 +36,7 @@ class TradeFields : public testing::Test {
     BrowseRequest request{.filters = filters, .limit = 2};
     do {
       const auto page = list_books(pool(), request, deadline());
-      EXPECT_TRUE(page.ok()) << page.status();
+      EXPECT_OK(page);
       if (!page.ok()) break;
       for (const ListedBook& each : page->books) ids.push_back(each.book.id);
       request.cursor = page->next_cursor;
@@ -76,7 +77,7 @@ TEST_F(TradeFields, SaleStartsOnTheShopsDayOfTheEmbargoOrPublication) {
     return store.get(id, deadline()).value().book.on_sale_date;
   };
   constexpr int64_t kHourMs = 3'600'000;
-  ASSERT_TRUE(store.set_utc_offset(14 * kHourMs, deadline()).ok());
+  ASSERT_OK(store.set_utc_offset(14 * kHourMs, deadline()));
   const std::string today =
       pool().query({"SELECT catalogue.today()"}, {}, deadline())->row_or_die().text("today");
   put({{.id = "a",
@@ -86,9 +87,9 @@ TEST_F(TradeFields, SaleStartsOnTheShopsDayOfTheEmbargoOrPublication) {
        {.id = "b", .publication_date = "2150-03", .availability = Availability::kForthcoming},
        {.id = "c", .publication_date = "2150-03"}});
   EXPECT_EQ((Ids{start("a"), start("b"), start("c")}), (Ids{"", "2150-03-01", ""}));
-  EXPECT_TRUE(store.set_utc_offset(-12 * kHourMs, deadline()).ok());
+  EXPECT_OK(store.set_utc_offset(-12 * kHourMs, deadline()));
   EXPECT_EQ(start("a"), today);
-  EXPECT_TRUE(store.set_utc_offset(0, deadline()).ok());
+  EXPECT_OK(store.set_utc_offset(0, deadline()));
 }
 
 TEST_F(TradeFields, SeriesIsListedByVolume) {
@@ -125,7 +126,7 @@ TEST_F(TradeFields, FiltersAndCountsDistinguishOffers) {
           ->count_among({"a", "b", "c", "d"},
                         {.binding = Binding::kPaperback, .condition = Condition::kUsed},
                         deadline());
-  ASSERT_TRUE(counts.ok()) << counts.status();
+  ASSERT_OK(counts);
   using Counts = FacetCounts::CountsByValue<std::string>;
   EXPECT_EQ(counts->total, 1);
   EXPECT_EQ(counts->bindings, (Counts{{"hardcover", 1}, {"paperback", 1}}));
@@ -135,7 +136,7 @@ TEST_F(TradeFields, FiltersAndCountsDistinguishOffers) {
 // Clients choose the filters and the sort order, and so the number of distinct statements.
 TEST_F(TradeFields, ConnectionRunsMoreStatementsThanItPrepares) {
   const auto lease = pool().acquire(deadline());
-  ASSERT_TRUE(lease.ok());
+  ASSERT_OK(lease);
   std::vector<std::string> texts;
   texts.reserve(postgres::kStatementsMax + 2);
   for (size_t i = 0; i < postgres::kStatementsMax + 2; ++i)
@@ -143,7 +144,7 @@ TEST_F(TradeFields, ConnectionRunsMoreStatementsThanItPrepares) {
   postgres::Batch batch(**lease);
   for (const std::string& text : texts) batch.add({text}, {1});
   const auto results = batch.run(deadline());
-  ASSERT_TRUE(results.ok()) << results.status();
+  ASSERT_OK(results);
   for (size_t i = 0; i < texts.size(); ++i)
     EXPECT_EQ((*results)[i].row_or_die().int64("sum"), static_cast<int64_t>(i + 1));
 }

@@ -8,6 +8,7 @@
 #include "rpc/call_context.h"
 #include "tests/fakes/checkout/runner_fixture.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -393,14 +394,11 @@ TEST_F(RunnerTest, CheckoutAboveLimitIsShedWithoutSideEffects) {
 TEST_F(RunnerTest, CheckoutThatCannotFinishIsShedBeforeItsFirstWrite) {
   start_platform(/*request_ms=*/3'000);
   auto blocker = TestDatabase::shared().pool().acquire(deadline()).value();
-  ASSERT_TRUE(
-      blocker
-          ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; LOCK catalogue.book",
-                deadline())
-          .ok());
+  ASSERT_OK(blocker->run(
+      "BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; LOCK catalogue.book", deadline()));
   auto response = begin(cart(), kKey);
   ASSERT_EQ(response.wait_for(std::chrono::milliseconds(1'510)), std::future_status::timeout);
-  ASSERT_TRUE(blocker->run("COMMIT", deadline()).ok());
+  ASSERT_OK(blocker->run("COMMIT", deadline()));
   EXPECT_EQ(code(response.get()), "overloaded");
   EXPECT_EQ(count("orders.orders"), 0);
   EXPECT_EQ(platform_->runner.counters().shed.value(), 1u);

@@ -4,6 +4,7 @@
 
 #include "tests/fakes/order_executor/in_memory_cluster_database.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cluster_record {
 namespace {
@@ -22,7 +23,7 @@ class ClusterStoreTest : public orders::OrdersStore {
   }
   static Record run(const Request& request = {}) {
     auto record = exchange(database().pool(), request, deadline());
-    EXPECT_TRUE(record.ok()) << record.status();
+    EXPECT_OK(record);
     return record.value_or(Record());
   }
   ClusterId replace(const NewCluster& known = {}) {
@@ -33,7 +34,7 @@ class ClusterStoreTest : public orders::OrdersStore {
           if (begun.ok()) id = *begun;
           return begun.status();
         });
-    EXPECT_TRUE(status.ok()) << status;
+    EXPECT_OK(status);
     return id;
   }
   // Returns the cluster id that both participants accept.
@@ -48,7 +49,9 @@ class ClusterStoreTest : public orders::OrdersStore {
   ids::OrderId order_in(State state, uint64_t index, const std::string& reason = "") {
     const ids::OrderId id = submitting().order_id;
     const orders::Transition transition{id, state, reason, index};
-    EXPECT_TRUE(state == State::kSubmitting || store_->project({&transition, 1}, deadline()).ok());
+    if (state != State::kSubmitting) {
+      EXPECT_OK(store_->project({&transition, 1}, deadline()));
+    }
     return id;
   }
 };
@@ -83,7 +86,7 @@ TEST_F(ClusterStoreTest, RandomRequestsHaveTheSameEffectAsInMemory) {
                          .expected_voters = 3};
     }
     if (step > 20 && step % 50 == 0) {
-      ASSERT_TRUE(fence_cluster(database().pool(), deadline()).ok());
+      ASSERT_OK(fence_cluster(database().pool(), deadline()));
       model.fence_cluster();
     } else if (step > 20 && step % 50 == 10) {
       // A generation in the future makes the id independent of the database's clock.

@@ -11,6 +11,7 @@
 #include "covers/public_address.h"
 #include "http/server.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::covers {
 namespace {
@@ -114,7 +115,7 @@ class FetcherTest : public testing::Test {
   void import(const std::string& lines) {
     const auto report = catalogue::import_text("id,title,price,currency,cover_url\n" + lines,
                                                database_->pool(), clock_);
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     ASSERT_TRUE(report->complete()) << report->bad_lines.items[0].reason;
   }
   catalogue::ListedBook book(const std::string& id) {
@@ -154,7 +155,7 @@ TEST_F(FetcherTest, StoresImportedCoverAndBumpsBookRevision) {
   EXPECT_EQ(emma.book.cover->height, 450);
   EXPECT_GT(emma.revision, before) << "cached copies of the book must be invalidated";
   const auto cover = Store(database_->pool()).read(emma.book.cover->name, database_->deadline());
-  ASSERT_TRUE(cover.ok()) << cover.status();
+  ASSERT_OK(cover);
   EXPECT_EQ(cover->bytes, kPngHeader);
   EXPECT_EQ(cover->content_type, "image/png");
   EXPECT_EQ(book("plain").book.cover, std::nullopt);

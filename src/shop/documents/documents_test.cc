@@ -8,6 +8,7 @@
 #include "documents/example.h"
 #include "fulfilment/plan.h"
 #include "fulfilment/record.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::documents {
 namespace {
@@ -20,7 +21,7 @@ class Documents : public ::testing::Test {
  protected:
   Mail mail(MailKind kind, std::string_view detail = "") {
     const auto rendered = render_mail(shop_, kind, record_, detail);
-    EXPECT_TRUE(rendered.ok()) << rendered.status();
+    EXPECT_OK(rendered);
     return rendered.value_or(Mail{});
   }
   // Returns the example order with nothing shipped or refunded.

@@ -9,6 +9,7 @@
 #include "fulfilment/store.h"
 #include "orders/operator_view.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::documents {
 namespace {
@@ -61,7 +62,7 @@ class OwnerQueries : public orders::OrdersStore {
   Ids to_pack(const std::string& after, size_t limit) {
     Ids ids;
     const auto found = list_orders_to_pack(pool_, after, limit, deadline());
-    EXPECT_TRUE(found.ok()) << found.status();
+    EXPECT_OK(found);
     for (const ids::OrderId& id : found.value_or(std::vector<ids::OrderId>()))
       ids.push_back(id.value);
     return ids;
@@ -69,7 +70,7 @@ class OwnerQueries : public orders::OrdersStore {
   Ids listed(const orders::ListQuery& query) {
     Ids ids;
     const auto found = orders::list_orders(pool_, query, deadline());
-    EXPECT_TRUE(found.ok()) << found.status();
+    EXPECT_OK(found);
     for (const auto& order : found.value_or(orders::OrderList()).orders)
       ids.push_back(order.id.value);
     return ids;
@@ -77,7 +78,7 @@ class OwnerQueries : public orders::OrdersStore {
   // Returns the rows of March without the header.
   std::string sales() {
     const auto file = export_sales(pool_, kMarchMs, kAprilMs, "UTC", deadline());
-    EXPECT_TRUE(file.ok()) << file.status();
+    EXPECT_OK(file);
     return file.ok() ? file->substr(file->find('\n') + 1) : "";
   }
 
@@ -114,7 +115,7 @@ TEST_F(OwnerQueries, TasksListEachOpenMatterOncePerOrder) {
       "INSERT INTO orders.unmatched_refund VALUES ('",
       second, "', 're', 1, '2026-03-07Z')"));
   const auto tasks = read_tasks(pool_, deadline());
-  ASSERT_TRUE(tasks.ok()) << tasks.status();
+  ASSERT_OK(tasks);
   Ids found;
   for (const Tasks::Task& task : tasks->orders) found.push_back(task.order_id + task.kind);
   EXPECT_THAT(found, ElementsAre(first + "withdrawal", first + "refund_failed", second + "dispute",
@@ -207,7 +208,7 @@ TEST_F(OwnerQueries, ExportCoversExactlyThePeriodOfPaymentIncludingAnonymisedOrd
   EXPECT_THAT(file, HasSubstr("2026-03-01,00:00:00,sale," + first));
   EXPECT_THAT(file, HasSubstr("2026-03-31,23:59:59,sale," + last));
   for (const std::string& id : outside) EXPECT_THAT(file, ::testing::Not(HasSubstr(id)));
-  EXPECT_TRUE(export_sales(pool_, kMarchMs, kAprilMs, "UTC", deadline(), 4).ok());
+  EXPECT_OK(export_sales(pool_, kMarchMs, kAprilMs, "UTC", deadline(), 4));
   EXPECT_TRUE(
       absl::IsOutOfRange(export_sales(pool_, kMarchMs, kAprilMs, "UTC", deadline(), 3).status()));
 }
@@ -222,7 +223,7 @@ TEST_F(OwnerQueries, CachedPlansDoNotScanOldOrders) {
   refund(completed(), {.amount_minor = 100});
   const auto run_queries = [&] {
     EXPECT_EQ(to_pack("", 10).size(), 1u);
-    EXPECT_TRUE(read_tasks(pool_, deadline()).ok());
+    EXPECT_OK(read_tasks(pool_, deadline()));
     EXPECT_THAT(sales(), HasSubstr("refund"));
     for (const char* status : {"unshipped", "canceled", "shipped"})
       listed({.limit = 10, .fulfilment = status});

@@ -8,6 +8,7 @@
 #include "documents/documents.h"
 #include "documents/example.h"
 #include "documents/variables.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::documents {
 namespace {
@@ -17,7 +18,7 @@ using ::testing::HasSubstr;
 Mail confirmation_with(const std::map<std::string, std::string>& overrides,
                        const std::string& language = "") {
   const auto templates = Templates::create(overrides);
-  EXPECT_TRUE(templates.ok()) << templates.status();
+  EXPECT_OK(templates);
   if (!templates.ok()) return {};
   fulfilment::Record record = example_record();
   record.language = language;
@@ -100,11 +101,11 @@ TEST(Templates, LoadSkipsHiddenFilesAndNamesThePathOfAnError) {
       std::filesystem::path(::testing::TempDir()) / ("templates-" + std::to_string(getpid()));
   EXPECT_FALSE(Templates::load(folder).ok());
   std::filesystem::create_directories(folder / "..data");
-  ASSERT_TRUE(base::write_file(folder / "strings.et.json", "{}").ok());
+  ASSERT_OK(base::write_file(folder / "strings.et.json", "{}"));
   const auto templates = Templates::load(folder);
-  ASSERT_TRUE(templates.ok()) << templates.status();
+  ASSERT_OK(templates);
   EXPECT_THAT((*templates)->languages(), ::testing::ElementsAre("de", "en", "et"));
-  ASSERT_TRUE(base::write_file(folder / "page.html", "{{x}}").ok());
+  ASSERT_OK(base::write_file(folder / "page.html", "{{x}}"));
   EXPECT_EQ(Templates::load(folder).status().message(),
             (folder / "page.html").string() + ": unknown variable 'x'");
   std::filesystem::remove_all(folder);
@@ -127,7 +128,7 @@ TEST(Formats, NumbersAndDatesFollowTheLanguage) {
 TEST(Formats, OwnersMonthNamesAreOptional) {
   const auto templates = Templates::create(
       {{"strings.de.json", R"({"format.months": "Jänner,Feber"})"}, {"strings.fr.json", "{}"}});
-  ASSERT_TRUE(templates.ok()) << templates.status();
+  ASSERT_OK(templates);
   const Shop shop = example_shop(*templates);
   const base::WallMs time_ms = base::wall_from_civil({2026, 2, 3, 0, 0, 0});
   EXPECT_EQ(Formats(shop, "de").date(time_ms), "3. Feber 2026");

@@ -14,6 +14,7 @@
 #include "tests/fakes/executor_client/fake_executor.h"
 #include "tests/fakes/rpc/fake_dns.h"
 #include "tests/fakes/telemetry/captured_log.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::executor_client {
 namespace {
@@ -304,7 +305,7 @@ TEST_F(ClientTest, GetOrderReturnsNewestStateOfAnyMember) {
   b_.get_order = [](const auto&) { return in_state(executor::ORDER_STATE_COMPLETED, 7); };
   connect({a_.start(clock_), b_.start(clock_), kClosedPort});
   const auto view = get_order();
-  ASSERT_TRUE(view.ok()) << view.status();
+  ASSERT_OK(view);
   EXPECT_EQ(view->state, executor::ORDER_STATE_COMPLETED);
   EXPECT_EQ(view->index, 7u);
 }
@@ -312,7 +313,7 @@ TEST_F(ClientTest, GetOrderReturnsNewestStateOfAnyMember) {
 TEST_F(ClientTest, GetOrderDistinguishesUnknownOrderFromUnreachableCluster) {
   connect({a_.start(clock_)});
   const auto unknown = get_order();
-  ASSERT_TRUE(unknown.ok()) << unknown.status();
+  ASSERT_OK(unknown);
   EXPECT_EQ(unknown->state, executor::ORDER_STATE_UNSPECIFIED);
   connect({kClosedPort});
   EXPECT_EQ(get_order().status().code(), absl::StatusCode::kUnavailable);
@@ -361,7 +362,7 @@ TEST_F(ClientTest, AdminRequestGoesToLeader) {
   };
   connect({a_.start(clock_), b_.start(clock_)});
   const auto rejected = client_->abort_order("ord_1", within(5'000));
-  ASSERT_TRUE(rejected.ok()) << rejected.status();
+  ASSERT_OK(rejected);
   EXPECT_EQ(rejected->outcome(), executor::ADMIN_OUTCOME_REJECTED);
   EXPECT_EQ(rejected->rejection_code(), "decided_commit");
   EXPECT_EQ(rejected->state(), executor::ORDER_STATE_EXECUTING);
@@ -431,7 +432,7 @@ TEST_F(ClientTest, DescribeOrderPrefersLeader) {
   };
   connect({a_.start(clock_), kClosedPort, b_.start(clock_)});
   const auto described = client_->describe_order("ord_1", within(5'000));
-  ASSERT_TRUE(described.ok()) << described.status();
+  ASSERT_OK(described);
   EXPECT_EQ(described->waits_for(), "payment prepare");
 }
 

@@ -8,6 +8,7 @@
 #include "fulfilment/record.h"
 #include "fulfilment/refund_sync.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fulfilment {
 namespace {
@@ -41,7 +42,7 @@ class FulfilmentStore : public orders::OrdersStore {
   ids::OrderId completed_order() {
     const ids::OrderId id = submitting().order_id;
     const orders::Transition completed{id, orders::State::kCompleted, "", 1};
-    EXPECT_TRUE(store_->project({&completed, 1}, deadline()).ok());
+    EXPECT_OK(store_->project({&completed, 1}, deadline()));
     return id;
   }
   Record record() const { return read_record(pool(), id_, deadline()).value(); }
@@ -309,8 +310,8 @@ TEST_F(FulfilmentStore, SyncRequestedDuringALeaseIsDueAfterItsRelease) {
   const SyncLease first = lease().at(0);
   refund_now({.amount_minor = 1});
   EXPECT_TRUE(lease().empty());
-  ASSERT_TRUE(release_sync(pool(), first, std::nullopt, deadline()).ok());
-  ASSERT_TRUE(release_sync(pool(), lease().at(0), std::nullopt, deadline()).ok());
+  ASSERT_OK(release_sync(pool(), first, std::nullopt, deadline()));
+  ASSERT_OK(release_sync(pool(), lease().at(0), std::nullopt, deadline()));
   EXPECT_FALSE(read_refund_summary(pool(), deadline())->next_sync_ms);
 }
 
@@ -318,7 +319,7 @@ TEST_F(FulfilmentStore, ExpiredLeaseCannotEndTheSyncOfItsSuccessor) {
   refund_now({.amount_minor = 1});
   const SyncLease expired = lease(0).at(0);
   ASSERT_EQ(lease().size(), 1);
-  ASSERT_TRUE(release_sync(pool(), expired, std::nullopt, deadline()).ok());
+  ASSERT_OK(release_sync(pool(), expired, std::nullopt, deadline()));
   EXPECT_GT(read_refund_summary(pool(), deadline())->next_sync_ms, 0);
 }
 

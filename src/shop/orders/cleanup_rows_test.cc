@@ -2,6 +2,7 @@
 #include "orders/cleanup_rows.h"
 
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -14,12 +15,12 @@ class CleanupRows : public OrdersStore {
   }
   std::vector<CleanupClaim> claim_all(base::DurationMs lease_ms = 5'000) {
     auto claims = claim_cleanup(database().pool(), 32, lease_ms, deadline());
-    EXPECT_TRUE(claims.ok()) << claims.status();
+    EXPECT_OK(claims);
     return claims.value_or(std::vector<CleanupClaim>{});
   }
   std::vector<std::string> step(const CleanupStep& step) {
     auto owned_ids = write_cleanup(database().pool(), {&step, 1}, {}, deadline());
-    EXPECT_TRUE(owned_ids.ok()) << owned_ids.status();
+    EXPECT_OK(owned_ids);
     return owned_ids.value_or(std::vector<std::string>{});
   }
 };
@@ -73,8 +74,8 @@ TEST_F(CleanupRows, NextClaimAfterLeaseExpiryGetsFinalClock) {
 TEST_F(CleanupRows, FinishedOrderIsNotClaimedAgain) {
   const LeasedOrder leased = submitting();
   ASSERT_EQ(claim_all(0).size(), 1u);
-  ASSERT_TRUE(finish_cleanup(database().pool(), {leased.order_id.value}, deadline()).ok());
-  ASSERT_TRUE(finish_cleanup(database().pool(), {leased.order_id.value}, deadline()).ok());
+  ASSERT_OK(finish_cleanup(database().pool(), {leased.order_id.value}, deadline()));
+  ASSERT_OK(finish_cleanup(database().pool(), {leased.order_id.value}, deadline()));
   EXPECT_TRUE(claim_all().empty());
 }
 

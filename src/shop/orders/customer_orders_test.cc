@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -26,7 +27,7 @@ class CustomerOrders : public OrdersStore {
   }
   std::vector<std::string> page(const CustomerQuery& query) {
     const auto found = list_customer_orders(database().pool(), query, deadline());
-    EXPECT_TRUE(found.ok()) << found.status();
+    EXPECT_OK(found);
     std::vector<std::string> ids;
     if (found.ok()) {
       for (const CustomerOrder& order : *found) ids.push_back(order.id.value);
@@ -61,7 +62,7 @@ TEST_F(CustomerOrders, IncludesLinesAndDestination) {
   gift.shipping_address = {"Rosa Lind", {"Rua do Mar 3", "", "Faro", "", "8000-100", "PT"}};
   ASSERT_TRUE(write(outcome(claim(gift), State::kInReview)));
   auto found = list_customer_orders(database().pool(), {kAda, "", 2}, deadline());
-  ASSERT_TRUE(found.ok()) << found.status();
+  ASSERT_OK(found);
   ASSERT_EQ(found->size(), 2u);
   std::sort(found->begin(), found->end(), [](const CustomerOrder& a, const CustomerOrder& b) {
     return a.destination.name < b.destination.name;

@@ -6,6 +6,7 @@
 
 #include "causality/history.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -49,11 +50,11 @@ class HistoryRows : public OrdersStore {
   }
   void append(const std::vector<HistoryRow>& rows) {
     const auto done = append_histories(database().pool(), rows, deadline());
-    ASSERT_TRUE(done.ok()) << done;
+    ASSERT_OK(done);
   }
   StoredTimeline timeline(const ids::OrderId& id) {
     auto stored = read_timeline(database().pool(), id, deadline());
-    EXPECT_TRUE(stored.ok()) << stored.status();
+    EXPECT_OK(stored);
     return stored.value_or(StoredTimeline{});
   }
 };
@@ -99,7 +100,7 @@ TEST_F(HistoryRows, AbandonedAttemptHasSeparateTimeline) {
   EXPECT_EQ(stored.timeline.events[0].text, "received again");
 
   const auto abandoned = read_abandoned_attempts(database().pool(), leased.order_id, deadline());
-  ASSERT_TRUE(abandoned.ok()) << abandoned.status();
+  ASSERT_OK(abandoned);
   ASSERT_EQ(abandoned->size(), 1u);
   EXPECT_EQ(abandoned->front().attempt, 1);
   EXPECT_EQ(abandoned->front().timeline.events.at(0).text, "received");

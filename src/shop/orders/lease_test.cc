@@ -2,6 +2,7 @@
 #include "orders/cleanup_rows.h"
 #include "orders/store.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -31,7 +32,7 @@ TEST_F(Lease, SubmittingOrderIsTakenOverAfterClockIsSetBack) {
   EXPECT_TRUE(store_->take_over_expired(10, 5'000, 0, deadline())->empty());
   set_clock_back();
   const auto taken = store_->take_over_expired(10, 5'000, 0, deadline());
-  ASSERT_TRUE(taken.ok()) << taken.status();
+  ASSERT_OK(taken);
   ASSERT_EQ(taken->size(), 1u);
   EXPECT_EQ(taken->front().order_id, swept.order_id);
 }

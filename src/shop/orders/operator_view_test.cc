@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -15,7 +16,7 @@ class OperatorViews : public OrdersStore {
   // Returns the order ids of one page.
   std::vector<std::string> page(const ListQuery& query) {
     const auto listed = list_orders(database().pool(), query, deadline());
-    EXPECT_TRUE(listed.ok()) << listed.status();
+    EXPECT_OK(listed);
     std::vector<std::string> ids;
     if (listed.ok()) {
       for (const ListedOrder& order : listed->orders) ids.push_back(order.id.value);
@@ -39,7 +40,7 @@ class OperatorViews : public OrdersStore {
 TEST_F(OperatorViews, ShowsAllNonSecretFields) {
   const ids::OrderId id = order(State::kInReview);
   const auto view = read_operator_view(database().pool(), id, deadline());
-  ASSERT_TRUE(view.ok()) << view.status();
+  ASSERT_OK(view);
   EXPECT_EQ(view->order.state, State::kInReview);
   EXPECT_EQ(view->customer.email, "ada@example.org");
   EXPECT_EQ(view->billing_address.country, "GB");
@@ -61,7 +62,7 @@ TEST_F(OperatorViews, ShowsAllNonSecretFields) {
   EXPECT_FALSE(view->reviewed_at_ms || view->accept_before_ms);
 
   const auto young = read_operator_view(database().pool(), order(State::kReceived), deadline());
-  ASSERT_TRUE(young.ok()) << young.status();
+  ASSERT_OK(young);
   EXPECT_FALSE(young->fraud_score || young->response_status || young->checked_attempt);
   EXPECT_TRUE(absl::IsNotFound(
       read_operator_view(database().pool(), {"ord_00000000000000000000000000"}, deadline())
@@ -70,14 +71,14 @@ TEST_F(OperatorViews, ShowsAllNonSecretFields) {
 
 TEST_F(OperatorViews, CountsWaitingOrdersByState) {
   auto waiting = count_waiting_orders(database().pool(), deadline());
-  ASSERT_TRUE(waiting.ok()) << waiting.status();
+  ASSERT_OK(waiting);
   EXPECT_FALSE(waiting->has_orders);
   EXPECT_EQ(waiting->accepted.size(), 3u) << "empty classes are listed too";
   const ids::OrderId first = order(State::kInReview);
   order(State::kInReview);
   order(State::kRejected);
   waiting = count_waiting_orders(database().pool(), deadline());
-  ASSERT_TRUE(waiting.ok()) << waiting.status();
+  ASSERT_OK(waiting);
   EXPECT_TRUE(waiting->has_orders);
   EXPECT_EQ(waiting->in_review.orders, 2);
   EXPECT_EQ(waiting->in_review.oldest_ms,
@@ -91,7 +92,7 @@ TEST_F(OperatorViews, CountsOrdersThatAwaitPaymentSeparately) {
   sql("UPDATE orders.orders SET state = 'awaiting_payment', acknowledged = true, "
       "pay_until = now(), payment_due_at = now()");
   const auto waiting = count_waiting_orders(database().pool(), deadline());
-  ASSERT_TRUE(waiting.ok()) << waiting.status();
+  ASSERT_OK(waiting);
   EXPECT_EQ(waiting->awaiting_payment.orders, 1);
   EXPECT_EQ(waiting->in_review.orders, 0);
 }
@@ -100,7 +101,7 @@ TEST_F(OperatorViews, ShowsShippingAddress) {
   Claim gift = new_claim("a gift");
   gift.shipping_address = {"Rosa Lind", {"Rua do Mar 3", "2.º", "Faro", "", "8000-100", "PT"}};
   const auto view = read_operator_view(database().pool(), claim(gift).order_id, deadline());
-  ASSERT_TRUE(view.ok()) << view.status();
+  ASSERT_OK(view);
   EXPECT_EQ(view->shipping_address, gift.shipping_address);
 }
 
@@ -152,7 +153,7 @@ TEST_F(OperatorViews, SearchByNameOutOfTimeReturnsOneStepAndItsCursor) {
   for (int i = 0; i < 3; ++i) order(State::kInReview);
   const auto list = list_orders(
       database().pool(), {.search = "ada", .search_step = 2, .search_time_ms = 0}, deadline());
-  ASSERT_TRUE(list.ok()) << list.status();
+  ASSERT_OK(list);
   ASSERT_EQ(list->orders.size(), 2u);
   EXPECT_EQ(list->searched_until, list->orders.back().id.value);
 }

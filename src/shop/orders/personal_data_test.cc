@@ -9,6 +9,7 @@
 #include "orders/history.h"
 #include "orders/operator_view.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -116,12 +117,12 @@ class PersonalData : public OrdersStore {
   size_t apply(RetentionRule rule, int days, size_t orders_max = 100) {
     const auto applied =
         apply_retention(database().pool(), {rule, days * kRetentionDayMs, orders_max}, deadline());
-    EXPECT_TRUE(applied.ok()) << applied.status();
+    EXPECT_OK(applied);
     return applied.value_or(0);
   }
   Erasure erase(const std::string& email, ErasureMode mode = ErasureMode::kApply) {
     const auto erased = erase_customer(database().pool(), email, mode, deadline());
-    EXPECT_TRUE(erased.ok()) << erased.status();
+    EXPECT_OK(erased);
     return erased.value_or(Erasure());
   }
   static OperatorView view(const Claim& order) {
@@ -250,7 +251,7 @@ TEST_F(PersonalData, LateProjectionDoesNotChangeAnonymisedOrder) {
   const auto before = texts("SELECT o::text FROM orders.orders o");
   const Transition late{order.order_id, State::kCompleted, "", 9};
   const auto report = store_->project({&late, 1}, deadline());
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_EQ(report->missing, 0u);
   EXPECT_EQ(texts("SELECT o::text FROM orders.orders o"), before);
 }
@@ -294,7 +295,7 @@ TEST_F(PersonalData, DeletedHistoryIsReportedAsExpired) {
   EXPECT_THAT(texts("SELECT order_id FROM orders.event"),
               testing::ElementsAre(recent.order_id.value));
   const auto stored = read_timeline(database().pool(), old.order_id, deadline());
-  ASSERT_TRUE(stored.ok()) << stored.status();
+  ASSERT_OK(stored);
   EXPECT_TRUE(stored->expired);
   EXPECT_FALSE(stored->timeline.in_progress);
 }
@@ -336,8 +337,8 @@ TEST_F(PersonalData, RulesAndErasureDoNotScanOtherOrders) {
       const auto applied = apply_retention(pool, {rule, kRetentionDayMs, 100}, deadline());
       EXPECT_GT(applied.value_or(0), 0u) << applied.status();
     }
-    EXPECT_TRUE(orders_of_email(pool, "ada@example.org", "", 10, deadline()).ok());
-    EXPECT_TRUE(erase_customer(pool, "ada@example.org", ErasureMode::kApply, deadline()).ok());
+    EXPECT_OK(orders_of_email(pool, "ada@example.org", "", 10, deadline()));
+    EXPECT_OK(erase_customer(pool, "ada@example.org", ErasureMode::kApply, deadline()));
   };
   const auto place_due_orders = [&] {
     for (const char* state : {"rejected", "failed", "completed"}) place(state, 2);

@@ -4,6 +4,7 @@
 
 #include "orders/cleanup_rows.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -13,17 +14,17 @@ class OrdersPlans : public OrdersStore {
   // Runs every write in the life of a successful order.
   void run_order_lifecycle(const std::string& key) {
     const auto leased = store_->claim(new_claim(key), deadline());
-    ASSERT_TRUE(leased.ok()) << leased.status();
+    ASSERT_OK(leased);
     ASSERT_TRUE(write(outcome(*leased, State::kSubmitting)));
-    ASSERT_TRUE(store_->take_over_expired(10, 1'000, 1, deadline()).ok());
+    ASSERT_OK(store_->take_over_expired(10, 1'000, 1, deadline()));
     const std::vector<Transition> end = {{leased->order_id, State::kCompleted, "", 9}};
-    ASSERT_TRUE(store_->project(end, deadline()).ok());
+    ASSERT_OK(store_->project(end, deadline()));
     const auto claimed = claim_cleanup(single_connection_pool_, 10, 1'000, deadline());
     ASSERT_TRUE(claimed.ok() && !claimed->empty()) << claimed.status();
     for (const CleanupClaim& claim : *claimed) {
       const std::vector<CleanupStep> steps = {{claim.order_id, claim.tries, "clock", 0}};
-      ASSERT_TRUE(write_cleanup(single_connection_pool_, steps, {}, deadline()).ok());
-      ASSERT_TRUE(finish_cleanup(single_connection_pool_, {claim.order_id.value}, deadline()).ok());
+      ASSERT_OK(write_cleanup(single_connection_pool_, steps, {}, deadline()));
+      ASSERT_OK(finish_cleanup(single_connection_pool_, {claim.order_id.value}, deadline()));
     }
   }
 

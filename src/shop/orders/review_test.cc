@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -20,7 +21,7 @@ class Review : public OrdersStore {
   }
   OrderForReview read_for_review(const ids::OrderId& id) {
     auto order = store_->read_review(id, deadline());
-    EXPECT_TRUE(order.ok()) << order.status();
+    EXPECT_OK(order);
     return order.value_or(OrderForReview{});
   }
   ReviewDecision approval(const OrderForReview& order) {
@@ -47,7 +48,7 @@ class Review : public OrdersStore {
   }
   std::optional<int32_t> decide(const ReviewDecision& decision) {
     const auto attempt = store_->decide_review(decision, deadline());
-    EXPECT_TRUE(attempt.ok()) << attempt.status();
+    EXPECT_OK(attempt);
     return attempt.value_or(std::nullopt);
   }
   static void advance_days(int days) {
@@ -133,7 +134,7 @@ TEST_F(Review, ReviewIsOverdueAfterFourDays) {
   EXPECT_TRUE(store_->overdue_reviews(10, deadline())->empty());
   advance_days(1);
   const auto overdue = store_->overdue_reviews(10, deadline());
-  ASSERT_TRUE(overdue.ok()) << overdue.status();
+  ASSERT_OK(overdue);
   ASSERT_EQ(overdue->size(), 1u);
   EXPECT_EQ(overdue->front().order_id, old);
   EXPECT_EQ(read(young).state, State::kInReview);
@@ -149,7 +150,7 @@ TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
   expire_leases();
   const base::WallMs later_ms = clock_.wall_ms() + 120'000;
   const auto taken = store_->take_over_expired(10, 5'000, later_ms, deadline());
-  ASSERT_TRUE(taken.ok()) << taken.status();
+  ASSERT_OK(taken);
   ASSERT_EQ(taken->size(), 2u);
   for (const TakenOverOrder& order : *taken) {
     const auto row = database().pool().query(

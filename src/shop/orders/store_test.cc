@@ -11,6 +11,7 @@
 #include "causality/vector_clock.h"
 #include "gtest/gtest.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -95,7 +96,7 @@ TEST_F(OrdersStore, ExpiredLeaseIsRetakenOnceAtSamePrices) {
   const Claim claimed = new_claim();
   const LeasedOrder first = claim(claimed);
   auto early = store_->retake(first.order_id, 1, 5'000, deadline());
-  ASSERT_TRUE(early.ok());
+  ASSERT_OK(early);
   EXPECT_FALSE(early->has_value()) << "the lease had not expired";
 
   expire_leases();
@@ -146,7 +147,7 @@ TEST_F(OrdersStore, CompletionRewritesNeitherResponseNorSubmit) {
     written.response.body += std::to_string(i * i * 7'919 % 10'007) + R"(,"minor":)";
   ASSERT_TRUE(write(written));
   const std::vector<Transition> end = {{leased.order_id, State::kCompleted, "", 9}};
-  ASSERT_TRUE(store_->project(end, deadline()).ok());
+  ASSERT_OK(store_->project(end, deadline()));
   const auto rows =
       database()
           .pool()
@@ -266,7 +267,7 @@ TEST_F(OrdersStore, EachExpiredSubmissionIsTakenOverByOneWorker) {
   }
   EXPECT_EQ(std::set<std::string>(seen.begin(), seen.end()).size(), seen.size()) << "taken twice";
   const auto left = store_->take_over_expired(100, 5'000, 120'000, deadline());
-  ASSERT_TRUE(left.ok()) << left.status();
+  ASSERT_OK(left);
   for (const TakenOverOrder& each : *left) seen.insert(each.order_id.value);
   EXPECT_EQ(std::set<std::string>(seen.begin(), seen.end()), expected);
 }
@@ -320,7 +321,7 @@ TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
       }
     }
     const auto report = store_->project(batch, deadline());
-    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_OK(report);
     EXPECT_EQ(report->applied, expected.applied);
     EXPECT_EQ(report->duplicate, expected.duplicate);
     EXPECT_EQ(report->older, expected.older);
@@ -339,7 +340,7 @@ TEST_F(OrdersStore, ProjectionUsesNewestTransitionInBatch) {
                         {leased.order_id, State::kExecuting, "", 6},
                         {{"ord_00000000000000000000000000"}, State::kFailed, "", 1}}},
                       deadline());
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_EQ(report->applied, 1u);
   EXPECT_EQ(report->missing, 1u);
   EXPECT_EQ(read(leased.order_id).state, State::kCompleted);
@@ -352,14 +353,14 @@ TEST_F(OrdersStore, TerminalProjectionReportsLatestAcceptBefore) {
   const auto accept_before = [&](State state, uint64_t index) {
     const std::vector<Transition> batch = {{leased.order_id, state, "", index}};
     const auto report = store_->project(batch, deadline());
-    EXPECT_TRUE(report.ok()) << report.status();
+    EXPECT_OK(report);
     return report->settled.empty() ? 0 : report->settled[0].accept_before_ms;
   };
   EXPECT_EQ(accept_before(State::kExecuting, 5), 0) << "not terminal";
   // Simulate a takeover, which renews accept_before.
   constexpr postgres::Statement kTakenOver{
       "UPDATE orders.orders SET accept_before = to_timestamp(4000000000) WHERE order_id = $1"};
-  ASSERT_TRUE(database().pool().query(kTakenOver, {leased.order_id.value}, deadline()).ok());
+  ASSERT_OK(database().pool().query(kTakenOver, {leased.order_id.value}, deadline()));
   const base::WallMs newest_ms = 4'000'000'000'000;
   EXPECT_EQ(accept_before(State::kCompleted, 6), newest_ms);
   EXPECT_EQ(accept_before(State::kCompleted, 6), newest_ms) << "projected once more";
@@ -372,15 +373,14 @@ TEST_F(OrdersStore, ProjectionMergesVectorClocks) {
   ASSERT_TRUE(row.tick("orchestrator-1") && row.tick("orchestrator-1"));
   ASSERT_TRUE(updated.tick("orchestrator-1") && updated.tick("executor-1.1"));
   ASSERT_TRUE(store_->accept(leased.order_id, 2, 5, row.encode(), deadline()).value_or(false));
-  ASSERT_TRUE(
-      store_->project({{{leased.order_id, State::kExecuting, "", 6, updated.encode()}}}, deadline())
-          .ok());
+  ASSERT_OK(store_->project({{{leased.order_id, State::kExecuting, "", 6, updated.encode()}}},
+                            deadline()));
   const auto clock = causality::VectorClock::decode(read(leased.order_id).clock);
   ASSERT_TRUE(clock.has_value());
   EXPECT_EQ(clock->at("orchestrator-1"), 2u);
   EXPECT_EQ(clock->at("executor-1.1"), 1u);
   // A transition without a clock leaves the row's clock unchanged.
-  ASSERT_TRUE(store_->project({{{leased.order_id, State::kCompleted, "", 7}}}, deadline()).ok());
+  ASSERT_OK(store_->project({{{leased.order_id, State::kCompleted, "", 7}}}, deadline()));
   EXPECT_EQ(read(leased.order_id).clock, clock->encode());
 }
 
@@ -388,12 +388,12 @@ TEST_F(OrdersStore, ProjectionIntoRolledBackDatabaseFailsAndChangesNothing) {
   const LeasedOrder order = submitting();
   const std::vector<Transition> accepted = {{order.order_id, State::kAccepted, "", 7}};
   const std::vector<Transition> failed = {{order.order_id, State::kFailed, "out_of_stock", 20}};
-  ASSERT_TRUE(store_->project(accepted, deadline(), 0).ok());
+  ASSERT_OK(store_->project(accepted, deadline(), 0));
 
   EXPECT_FALSE(store_->project(failed, deadline(), 8).ok());
   EXPECT_EQ(read(order.order_id).state, State::kAccepted);
 
-  EXPECT_TRUE(store_->project(failed, deadline(), 7).ok());
+  EXPECT_OK(store_->project(failed, deadline(), 7));
   EXPECT_EQ(read(order.order_id).reason, "out_of_stock");
 }
 

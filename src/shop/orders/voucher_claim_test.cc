@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -35,14 +36,13 @@ class VoucherClaim : public OrdersStore {
   // Locks the voucher's row until unlock().
   void lock() {
     locker_.emplace(*database().pool().acquire(deadline()));
-    ASSERT_TRUE((*locker_)
-                    ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
-                          "SELECT FROM orders.voucher FOR UPDATE",
-                          deadline())
-                    .ok());
+    ASSERT_OK(
+        (*locker_)->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                        "SELECT FROM orders.voucher FOR UPDATE",
+                        deadline()));
   }
   void unlock(const std::string& change = "") {
-    ASSERT_TRUE((*locker_)->run(change + "; COMMIT", deadline()).ok());
+    ASSERT_OK((*locker_)->run(change + "; COMMIT", deadline()));
     locker_.reset();
   }
   void wait_for_blocked_claims(size_t count) {
@@ -52,7 +52,7 @@ class VoucherClaim : public OrdersStore {
           {"SELECT 1 FROM pg_stat_activity WHERE datname = current_database() "
            "AND wait_event_type = 'Lock'"},
           {}, end);
-      ASSERT_TRUE(rows.ok()) << rows.status();
+      ASSERT_OK(rows);
       if (rows->rows() >= count) return;
     }
   }
@@ -142,8 +142,8 @@ TEST_F(VoucherClaim, LockedVoucherDoesNotBlockClaimsWithoutALimit) {
   wait_for_blocked_claims(1);
   Claim unlimited = voucher_claim();
   unlimited.voucher_unlimited = true;
-  EXPECT_TRUE(store.claim(new_claim("plain"), deadline()).ok());
-  EXPECT_TRUE(store.claim(unlimited, deadline()).ok());
+  EXPECT_OK(store.claim(new_claim("plain"), deadline()));
+  EXPECT_OK(store.claim(unlimited, deadline()));
   unlock();
   for (PendingClaim& pending : waiting) EXPECT_TRUE(is_voucher_used_up(pending.get()));
 }

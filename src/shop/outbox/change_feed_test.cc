@@ -6,6 +6,7 @@
 
 #include "outbox/store.h"
 #include "tests/fakes/outbox/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::outbox {
 namespace {
@@ -66,15 +67,13 @@ TEST_F(ChangeFeed, RefundThatSucceedsTwiceIsMailedOnceAndEndpointsGetTheirTypes)
 
 TEST_F(ChangeFeed, ChangeThatCommitsLateFollowsCursor) {
   const auto slow = pool().acquire(deadline());
-  ASSERT_TRUE((*slow)
-                  ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; " +
-                            change_sql("dispute.opened"),
-                        deadline())
-                  .ok());
+  ASSERT_OK((*slow)->run(
+      "BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; " + change_sql("dispute.opened"),
+      deadline()));
   sql(change_sql("dispute.closed"));
   dispatch();
   const Cursor cursor = read({})->cursor;
-  ASSERT_TRUE((*slow)->run("COMMIT", deadline()).ok());
+  ASSERT_OK((*slow)->run("COMMIT", deadline()));
   dispatch();
   EXPECT_THAT(read(cursor)->changes, testing::ElementsAre(testing::HasSubstr("dispute.opened")));
 }

@@ -2,6 +2,7 @@
 
 #include "outbox/store.h"
 #include "tests/fakes/outbox/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::outbox {
 namespace {
@@ -91,9 +92,9 @@ TEST_F(OutboxQueue, DeletingEndpointDeletesItsBacklog) {
 }
 
 TEST_F(OutboxQueue, OrderLinkIsNotQueuedWhileAnotherIsPending) {
-  ASSERT_TRUE(queue_order_link(pool(), order_, deadline()).ok());
+  ASSERT_OK(queue_order_link(pool(), order_, deadline()));
   sql("UPDATE orders.message SET reference = 'earlier'");
-  ASSERT_TRUE(queue_order_link(pool(), order_, deadline()).ok());
+  ASSERT_OK(queue_order_link(pool(), order_, deadline()));
   EXPECT_EQ(texts("SELECT kind FROM orders.message").size(), 1u);
 }
 
@@ -105,11 +106,11 @@ TEST_F(OutboxQueue, QueriesReadFewRowsOfLargeBacklog) {
   database().allow_connections(true);
   postgres::Pool own({database().conninfo(), 1}, database().clock());
   const int64_t before = postgres::rows_read(own);
-  ASSERT_TRUE(read_queue_state(own, deadline()).ok());
-  ASSERT_TRUE(dispatch_changes(own, true, deadline()).ok());
-  ASSERT_TRUE(list_messages(own, {.limit = 10}, deadline()).ok());
+  ASSERT_OK(read_queue_state(own, deadline()));
+  ASSERT_OK(dispatch_changes(own, true, deadline()));
+  ASSERT_OK(list_messages(own, {.limit = 10}, deadline()));
   const LeasedBatch batch = lease_batch(own, endpoint_, deadline())->value();
-  ASSERT_TRUE(finish_batch(own, batch, {{Attempt()}}, deadline()).ok());
+  ASSERT_OK(finish_batch(own, batch, {{Attempt()}}, deadline()));
   EXPECT_LT(postgres::rows_read(own) - before, 1'000);
 }
 

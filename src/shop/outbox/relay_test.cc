@@ -5,6 +5,7 @@
 #include "base/random.h"
 #include "http/server.h"
 #include "tests/fakes/outbox/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::outbox {
 namespace {
@@ -81,12 +82,12 @@ TEST_F(OutboxRelay, RedirectsAndMetadataAddressesAreNotFollowed) {
 
 TEST_F(OutboxRelay, SecretSurvivesRotationAndRetirement) {
   add_endpoint(origin_ + "/ok");
-  ASSERT_TRUE(key_.add_version(crypto::Secret(std::string(32, '2')), 0).ok());
+  ASSERT_OK(key_.add_version(crypto::Secret(std::string(32, '2')), 0));
   const auto relay = start();
-  ASSERT_TRUE(ring_.replace(*keys::PlatformKey::parse(key_.to_text().reveal())).ok());
+  ASSERT_OK(ring_.replace(*keys::PlatformKey::parse(key_.to_text().reveal())));
   const auto sealed = [] { return list_endpoints(pool(), deadline())->at(0).secret; };
   wait_until([&] { return sealed().key_version == 2; });
-  ASSERT_TRUE(key_.retire(1, 1).ok());
+  ASSERT_OK(key_.retire(1, 1));
   EXPECT_EQ(unseal_secret(sealed(), key_).value().reveal(), secret_.reveal());
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::outbox {
 namespace {
@@ -31,9 +32,9 @@ TEST(Webhook, SealedSecretNeedsItsKeyVersion) {
   const SealedSecret sealed = seal_secret(secret, key);
   EXPECT_THAT(sealed.bytes, testing::Not(testing::HasSubstr("ssssssss")));
   EXPECT_NE(seal_secret(secret, key).bytes.substr(16), sealed.bytes.substr(16));
-  ASSERT_TRUE(key.add_version(crypto::Secret(std::string(32, '2')), 0).ok());
+  ASSERT_OK(key.add_version(crypto::Secret(std::string(32, '2')), 0));
   EXPECT_EQ(unseal_secret(sealed, key).value().reveal(), secret.reveal());
-  ASSERT_TRUE(key.retire(1, 1).ok());
+  ASSERT_OK(key.retire(1, 1));
   EXPECT_FALSE(unseal_secret(sealed, key));
 }
 

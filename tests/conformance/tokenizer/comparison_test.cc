@@ -4,6 +4,8 @@
 
 #include <fstream>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::conformance {
 namespace {
 
@@ -55,7 +57,7 @@ class ComparisonTest : public testing::Test {
 
 TEST_F(ComparisonTest, ReportsOnlyDifferingText) {
   const auto result = compare_with(kConstantReference);
-  ASSERT_TRUE(result.ok()) << result.status();
+  ASSERT_OK(result);
   EXPECT_EQ(result->texts, 3u);
   EXPECT_EQ(result->differences, 1u);
   EXPECT_EQ(seen_, 4u);

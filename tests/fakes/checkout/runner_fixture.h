@@ -21,6 +21,7 @@
 #include "tests/fakes/checkout/fake_services.h"
 #include "tests/fakes/postgres/delete_rows.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 // Fixture for end-to-end checkout tests: a Runner (which executes checkouts), fake services over
 // real gRPC, and a real database. Tests wait on responses and latches instead of sleeping.
@@ -100,7 +101,7 @@ class RunnerTest : public testing::Test {
     // Use a long timeout, so that slow machines do not cause failures.
     start_platform(/*request_ms=*/15'000);
     const std::vector<catalogue::Book> books = {book("dune", 1'299), book("emma", 850)};
-    ASSERT_TRUE(platform_->catalogue.upsert(books, deadline()).ok());
+    ASSERT_OK(platform_->catalogue.upsert(books, deadline()));
   }
 
   void start_platform(base::DurationMs request_ms, size_t checkouts_max = kThreads,
@@ -184,7 +185,7 @@ class RunnerTest : public testing::Test {
     EXPECT_EQ(rows.rows(), 1u);
     if (rows.rows() != 1) return {};
     const auto order = platform_->orders.read({rows.row_or_die().text("order_id")}, deadline());
-    EXPECT_TRUE(order.ok()) << order.status();
+    EXPECT_OK(order);
     return order.value_or(orders::Order{});
   }
   static int64_t count(const std::string& table) {

@@ -11,6 +11,7 @@
 #include "ids/ids.h"
 #include "inventory/store.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::inventory {
 
@@ -38,7 +39,7 @@ class InventoryFixture : public ::testing::Test {
   base::Deadline deadline() const { return base::Deadline::after(clock_, 20'000); }
   postgres::Result sql(postgres::Statement statement, std::vector<postgres::Param> params = {}) {
     auto result = pool_->query(statement, std::move(params), deadline());
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
     return *std::move(result);
   }
   // Imports stock counts and returns the number of books whose stock was adjusted.
@@ -60,7 +61,7 @@ class InventoryFixture : public ::testing::Test {
   std::vector<OrderResult> send_batch(Phase phase, uint64_t fence,
                                       const std::vector<OrderCall>& orders) {
     auto results = store_->call(phase, fence, orders, deadline());
-    EXPECT_TRUE(results.ok()) << results.status();
+    EXPECT_OK(results);
     return results.ok() ? *std::move(results) : std::vector<OrderResult>(orders.size());
   }
   ResultCode send_one(Phase phase, uint64_t fence, const std::string& order,

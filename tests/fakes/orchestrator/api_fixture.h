@@ -11,6 +11,7 @@
 #include "tests/fakes/orchestrator/platform.h"
 #include "tests/fakes/postgres/delete_rows.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 // Fixture for API tests: a complete orchestrator with fake services and a real database.
 namespace bookstore::orchestrator {
@@ -51,10 +52,10 @@ class ApiTest : public ::testing::Test {
   // Adds or updates books in the catalogue and imports their initial stock.
   void put(const std::vector<catalogue::Book>& books) {
     catalogue::Store& catalogue = platform_->backends.catalogue;
-    EXPECT_TRUE(catalogue.upsert(books, TestDatabase::shared().deadline()).ok());
+    EXPECT_OK(catalogue.upsert(books, TestDatabase::shared().deadline()));
     sql("SELECT inventory.import_stock(array_agg(book_id), array_agg(initial_stock)) "
         "FROM catalogue.book");
-    EXPECT_TRUE(catalogue.refresh_vocabulary(TestDatabase::shared().deadline()).ok());
+    EXPECT_OK(catalogue.refresh_vocabulary(TestDatabase::shared().deadline()));
   }
 
   // Dispatches a request directly to the router, without a socket and without waiting for the

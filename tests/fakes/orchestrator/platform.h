@@ -15,6 +15,7 @@
 #include "orchestrator/backends.h"
 #include "tests/fakes/checkout/fake_services.h"
 #include "tests/fakes/orchestrator/fake_exchange.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 
@@ -112,7 +113,7 @@ struct Platform {
     server = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router,
                                             clock, random, &metrics);
     const auto bound = server->start();
-    EXPECT_TRUE(bound.ok()) << bound.status();
+    EXPECT_OK(bound);
     return bound.value_or(0);
   }
 

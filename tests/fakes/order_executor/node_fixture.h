@@ -15,6 +15,7 @@
 #include "order_executor/storage/snapshot_store.h"
 #include "raft/codec.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 // Fixture for tests of Node (one member of the order executor), with in-memory participants, a
 // simulated disk and an adjustable clock.
@@ -83,7 +84,7 @@ inline void diverge_snapshots(SimulatedDisk& disk) {
     OrderStateMachine wrong;
     wrong.apply(index, {1, Submit{{"never sold"}, {}, {}, "", {}, "", INT64_MAX}});
     snapshot.data = raft::Payload(wrong.encode());
-    ASSERT_TRUE(store.save({index, snapshot.last_included.term, raft::encode(snapshot)}).ok());
+    ASSERT_OK(store.save({index, snapshot.last_included.term, raft::encode(snapshot)}));
   }
 }
 
@@ -130,14 +131,14 @@ class NodeTest : public testing::Test {
   // Starts the node and waits, without a timeout, until it has a cluster time.
   void start() {
     config_.replica.driver.log.segment_size = 1 << 16;
-    ASSERT_TRUE(bootstrap_if_empty(*disk_, config_.replica.driver).ok());
+    ASSERT_OK(bootstrap_if_empty(*disk_, config_.replica.driver));
     node_ =
         std::make_unique<Node>(config_, std::make_unique<SharedDisk>(disk_), participants_, clock_);
     std::vector<std::string> notes;
     const auto started = node_->start(
         [this](const std::vector<Transition>& transitions) { on_transitions(transitions); },
         [this](const std::string& reason) { fatal_.set_value(reason); }, notes);
-    ASSERT_TRUE(started.ok()) << started;
+    ASSERT_OK(started);
     node_->on_database({clock_.wall_ms(), clock_.wall_ms()});
     while (!node_->time_ms()) std::this_thread::yield();
   }

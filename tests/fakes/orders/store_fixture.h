@@ -8,6 +8,7 @@
 #include "base/random.h"
 #include "orders/store.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 
@@ -26,9 +27,9 @@ class OrdersStore : public testing::Test {
   static base::Deadline deadline() { return database().deadline(); }
   static void sql(const std::string& text) {
     auto lease = database().pool().acquire(deadline());
-    ASSERT_TRUE(lease.ok()) << lease.status();
+    ASSERT_OK(lease);
     const absl::Status status = (*lease)->run(text, deadline());
-    ASSERT_TRUE(status.ok()) << status;
+    ASSERT_OK(status);
   }
   // Simulates the passage of time by moving every lease (an order's time-limited reservation for
   // one orchestrator) back by the SQL interval `by`.
@@ -55,7 +56,7 @@ class OrdersStore : public testing::Test {
   }
   LeasedOrder claim(const Claim& claim) {
     auto leased = store_->claim(claim, deadline());
-    EXPECT_TRUE(leased.ok()) << leased.status();
+    EXPECT_OK(leased);
     return leased.value_or(LeasedOrder{});
   }
   // Returns the result of the order's checks, which moves it to the state `to`.
@@ -94,12 +95,12 @@ class OrdersStore : public testing::Test {
   }
   std::optional<KeyRecord> find(const Claim& claim) {
     const auto found = store_->find_key({claim.key_hash, claim.fingerprint}, deadline());
-    EXPECT_TRUE(found.ok()) << found.status();
+    EXPECT_OK(found);
     return found.value_or(std::nullopt);
   }
   Order read(const ids::OrderId& id) {
     auto order = store_->read(id, deadline());
-    EXPECT_TRUE(order.ok()) << order.status();
+    EXPECT_OK(order);
     return order.value_or(Order{});
   }
 

@@ -7,6 +7,7 @@
 #include "payment/intents/authoriser.h"
 #include "payment/intents/intent_sweeper.h"
 #include "tests/fakes/payment/test_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 
@@ -61,7 +62,7 @@ class IntentFixture : public PaymentFixture {
     const auto reply = vault_->register_payment_method(
         {order, {1, 0}, payment_method, std::string(selling::name_of(provider_->name())), {}},
         deadline());
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     return {order, reply.ok() ? reply->stored.token : "", kAmount};
   }
   // Like place(), and the amount is then held.
@@ -79,13 +80,13 @@ class IntentFixture : public PaymentFixture {
 
   Authorisation authorise(const AuthoriseCall& order, const Authoriser::Options& options = {}) {
     const auto reply = authoriser_->authorise(order, options, deadline());
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     return reply.value_or(Authorisation{});
   }
   OrderResult call(Phase phase, const AuthoriseCall& order) {
     const auto results =
         payments_->call(phase, 1, {{order.order_id, order.token, order.amount, {}}}, deadline());
-    EXPECT_TRUE(results.ok()) << results.status();
+    EXPECT_OK(results);
     return results.ok() ? results->front() : OrderResult{};
   }
   // Ends every back-off and sweeps.

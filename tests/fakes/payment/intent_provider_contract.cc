@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "ids/ids.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -118,7 +119,7 @@ class IntentContract {
  private:
   template <class T>
   static T value(absl::StatusOr<T> result) {
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
     return result.ok() ? *std::move(result) : T{};
   }
   IntentCall call() const { return {base::Deadline::after(clock_, 60'000)}; }

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/fakes/payment/intent_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 
@@ -118,7 +119,7 @@ class IntentSequences : public IntentFixture {
     std::string page_token;
     do {
       const auto page = ledger.list_operations(page_token, 100, deadline());
-      EXPECT_TRUE(page.ok()) << page.status();
+      EXPECT_OK(page);
       if (!page.ok()) break;
       for (const ProviderOperation& operation : page->operations) {
         outcomes[operation.key] += operation.outcome;

@@ -13,6 +13,7 @@
 #include "payment/vault.h"
 #include "tests/fakes/payment/refund_methods.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 
@@ -40,7 +41,7 @@ class PaymentFixture : public ::testing::Test {
   base::Deadline in_ms(base::DurationMs ms) const { return base::Deadline::after(clock_, ms); }
   postgres::Result sql(postgres::Statement statement, std::vector<postgres::Param> params = {}) {
     auto result = pool_->query(statement, std::move(params), deadline());
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
     return *std::move(result);
   }
   std::string new_order() { return ids::make_order_id(clock_, random_).value; }
@@ -55,7 +56,7 @@ class PaymentFixture : public ::testing::Test {
                                        .cvc = "123",
                                        .clock = {}},
                                       deadline());
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     return reply.ok() ? reply->token : "";
   }
 

@@ -4,6 +4,8 @@
 
 #include <optional>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::base {
 namespace {
 
@@ -30,14 +32,14 @@ class BatchWriterTest : public testing::Test {
 TEST_F(BatchWriterTest, FullQueueDropsNewest) {
   create(Overflow::kDropNewest, {1, 2, 3});
   EXPECT_FALSE(writer_->add(4));
-  EXPECT_TRUE(writer_->flush(deadline()).ok());
+  EXPECT_OK(writer_->flush(deadline()));
   EXPECT_EQ(batches_, (Batches{{1, 2}, {3}}));
 }
 
 TEST_F(BatchWriterTest, FullQueueDropsOldest) {
   create(Overflow::kDropOldest, {1, 2, 3});
   EXPECT_FALSE(writer_->add(4));
-  EXPECT_TRUE(writer_->flush(deadline()).ok());
+  EXPECT_OK(writer_->flush(deadline()));
   EXPECT_EQ(batches_, (Batches{{2, 3}, {4}}));
 }
 
@@ -61,7 +63,7 @@ TEST_F(BatchWriterTest, FailedBatchCountsTowardsLimitAndIsRetriedFirst) {
   writer_->start("test", {.linger_ms = 1, .retry_ms = 1});
   ASSERT_TRUE(writer_->wait_until_empty(deadline()));
   EXPECT_EQ(batches_, (Batches{{1, 2}, {1, 2}, {3}}));
-  EXPECT_TRUE(writer_->last_status().ok());
+  EXPECT_OK(writer_->last_status());
 }
 
 TEST_F(BatchWriterTest, FlushStopsAtFailureAndUnstartedWriterWritesNothingMore) {

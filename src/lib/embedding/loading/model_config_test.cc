@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::embedding {
 namespace {
 
@@ -23,14 +25,13 @@ constexpr char kNormalize[] = "sentence_transformers.models.Normalize";
 
 TEST(Modules, ParsesSupportedPipelines) {
   const auto modules = parse_modules(chain({kTransformer, kPooling, kNormalize}));
-  ASSERT_TRUE(modules.ok()) << modules.status();
+  ASSERT_OK(modules);
   EXPECT_TRUE(modules->normalize);
   EXPECT_EQ(modules->transformer_path, "p");
   EXPECT_FALSE(parse_modules(chain({kTransformer, kPooling}))->normalize);
   // Newer sentence-transformers versions use other packages but the same class names.
-  EXPECT_TRUE(parse_modules(chain({"sentence_transformers.base.modules.transformer.Transformer",
-                                   "sentence_transformers.sentence_transformer.modules.Pooling"}))
-                  .ok());
+  EXPECT_OK(parse_modules(chain({"sentence_transformers.base.modules.transformer.Transformer",
+                                 "sentence_transformers.sentence_transformer.modules.Pooling"})));
 }
 
 TEST(Modules, RejectsUnsupportedPipelines) {

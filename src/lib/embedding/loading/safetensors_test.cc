@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "base/bytes.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -23,7 +24,7 @@ const std::string kGoodHeader =
 TEST(SafeTensors, ParsesValidFile) {
   const std::string file = make_file(kGoodHeader, std::string(19, '\0'));
   const auto tensors = SafeTensors::parse(file);
-  ASSERT_TRUE(tensors.ok()) << tensors.status();
+  ASSERT_OK(tensors);
   EXPECT_EQ(tensors->tensors().size(), 2u);
   EXPECT_EQ(tensors->find("b")->bytes.size(), 3u);
   EXPECT_EQ(tensors->find("c"), nullptr);
@@ -37,9 +38,9 @@ TEST(SafeTensors, FloatsRequiresExactShape) {
   std::memcpy(buffer.data(), values, sizeof values);
   const std::string file = make_file(header, buffer);
   const auto tensors = SafeTensors::parse(file);
-  ASSERT_TRUE(tensors.ok()) << tensors.status();
+  ASSERT_OK(tensors);
   const auto floats = tensors->floats("a", {2});
-  ASSERT_TRUE(floats.ok()) << floats.status();
+  ASSERT_OK(floats);
   EXPECT_EQ((*floats)[1], -2.0f);
   EXPECT_FALSE(tensors->floats("a", {1, 2}).ok());
   EXPECT_FALSE(tensors->floats("b", {2}).ok());

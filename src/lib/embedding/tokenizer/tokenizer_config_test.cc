@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -13,7 +14,7 @@ using testing::HasSubstr;
 
 TokenizerOptions options(std::string_view tokenizer_config, std::string_view sentence_config = "") {
   const auto config = parse_tokenizer_config(tokenizer_config, sentence_config);
-  EXPECT_TRUE(config.ok()) << config.status();
+  EXPECT_OK(config);
   return config.ok() ? config->options : TokenizerOptions();
 }
 
@@ -71,7 +72,7 @@ TEST(TokenizerConfig, SentencePieceIgnoresBertOptionsAndRejectsLowerCasing) {
   };
   const auto config = parse(R"({"tokenizer_class":"PreTrainedTokenizerFast","unk_token":"<unk>"})",
                             R"({"max_seq_length":128})");
-  ASSERT_TRUE(config.ok()) << config.status();
+  ASSERT_OK(config);
   EXPECT_EQ(config->tokens_max, 128u);
   EXPECT_FALSE(parse(R"({"tokenizer_class":"T5Tokenizer"})", "").ok());
   EXPECT_FALSE(parse("", R"({"do_lower_case":true})").ok());
@@ -85,7 +86,7 @@ std::string tokenizer_json(std::string_view vocabulary, std::string_view more = 
 TEST(TokenizerJson, ReturnsTokensIndexedById) {
   const auto tokens = parse_tokenizer_json(
       tokenizer_json(R"({"b":1,"a":0,"\u00e9":2})", R"(,"max_input_chars_per_word":100)"));
-  ASSERT_TRUE(tokens.ok()) << tokens.status();
+  ASSERT_OK(tokens);
   EXPECT_THAT(*tokens, ElementsAre("a", "b", "é"));
 }
 

@@ -9,6 +9,7 @@
 #include "embedding/loading/model_files.h"
 #include "embedding/tokenizer/word_piece.h"
 #include "json/json.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -30,11 +31,10 @@ TEST(TokenizerGolden, AllCasesMatchReferenceIds) {
     GTEST_SKIP()
         << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
   const auto files = ModelFiles::open(folder);
-  ASSERT_TRUE(files.ok()) << files.status();
-  ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok())
-      << "the expected ids apply only to the pinned model";
+  ASSERT_OK(files);
+  ASSERT_OK(files->check(kAllMiniLmL6V2)) << "the expected ids apply only to the pinned model";
   const auto tokens = files->tokens();
-  ASSERT_TRUE(tokens.ok()) << tokens.status();
+  ASSERT_OK(tokens);
   const WordPieceTokenizer tokenizer(*Vocabulary::make(*tokens));
 
   std::ifstream file(fs::path(BOOKSTORE_SOURCE_DIR) /

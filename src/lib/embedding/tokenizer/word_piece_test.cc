@@ -7,6 +7,7 @@
 
 #include "base/text/utf8.h"
 #include "embedding/tokenizer/unicode.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -23,7 +24,7 @@ Vocabulary small_vocabulary() {
     text += '\n';
   }
   auto vocabulary = Vocabulary::parse(text);
-  EXPECT_TRUE(vocabulary.ok()) << vocabulary.status();
+  EXPECT_OK(vocabulary);
   return std::move(*vocabulary);
 }
 
@@ -128,12 +129,12 @@ TEST_F(TokenizerTest, TruncationKeepsClsAndSep) {
 
 TEST(Vocabulary, RejectsInvalidVocabulary) {
   const std::string specials = "[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\n";
-  EXPECT_TRUE(Vocabulary::parse(specials).ok());
+  EXPECT_OK(Vocabulary::parse(specials));
   EXPECT_FALSE(Vocabulary::parse("").ok());
   EXPECT_FALSE(Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n").ok());
   EXPECT_FALSE(Vocabulary::parse(specials + "a\n\nb\n").ok());
   EXPECT_FALSE(Vocabulary::parse(specials + "a\nb\na\n").ok());
-  EXPECT_TRUE(Vocabulary::parse(specials + "a\n##a").ok());
+  EXPECT_OK(Vocabulary::parse(specials + "a\n##a"));
   EXPECT_EQ(Vocabulary::parse("[PAD]\r\n[UNK]\r\n[CLS]\r\n[SEP]\r\n[MASK]\r\n")->size(), 5u);
 }
 

@@ -6,6 +6,7 @@
 #include "ids/ids.h"
 #include "orders/order.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -57,7 +58,7 @@ class AuditTest : public testing::Test {
   }
   void sql(postgres::Statement statement, std::vector<postgres::Param> params = {}) {
     const auto done = database_->pool().query(statement, std::move(params), database_->deadline());
-    ASSERT_TRUE(done.ok()) << done.status();
+    ASSERT_OK(done);
   }
   std::string new_order(const std::string& state, const std::string& reason = "") {
     const std::string id = ids::make_order_id(database_->clock(), random_).value;
@@ -123,7 +124,7 @@ TEST_F(AuditTest, ConsistentOrdersHaveNoViolations) {
   const std::string needs_attention = new_order("needs_attention", "capture_declined");
   EXPECT_EQ(violated_invariants({done, failed, needs_attention}), "");
   const auto report = audit(database_->pool(), database_->deadline());
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_EQ(report->counts.at("orders completed"), 1);
   EXPECT_EQ(report->counts.at("provider capture approved"), 1);
   EXPECT_EQ(report->counts.at("copies free"), 8);
@@ -347,7 +348,7 @@ TEST_F(AuditTest, AwaitingOrderIsInFlightUnlessItWaitsForTheShopper) {
   const auto soon = [&] { return base::Deadline::after(database_->clock(), 200); };
   EXPECT_TRUE(absl::IsDeadlineExceeded(wait_until_idle(database_->pool(), soon())));
   sql({"UPDATE orders.orders SET payment_wakeups = 0"});
-  EXPECT_TRUE(wait_until_idle(database_->pool(), database_->deadline()).ok());
+  EXPECT_OK(wait_until_idle(database_->pool(), database_->deadline()));
   EXPECT_TRUE(absl::IsDeadlineExceeded(wait_until_idle(database_->pool(), soon(), {id})));
 }
 
@@ -357,7 +358,7 @@ TEST_F(AuditTest, DetectsInFlightOrderAndAttentionWithoutReason) {
   EXPECT_EQ(violated_invariants(), "ended ended");
   const auto under_load =
       audit(database_->pool(), database_->deadline(), {}, AuditMode::kUnderLoad);
-  ASSERT_TRUE(under_load.ok()) << under_load.status();
+  ASSERT_OK(under_load);
   EXPECT_EQ(under_load->violations, 1)
       << "only the order that needs attention: " << under_load->to_string();
   const auto soon = base::Deadline::after(database_->clock(), 100);
@@ -496,7 +497,7 @@ TEST_F(AuditTest, UnreachableSourcesFailTheAuditWithoutFindings) {
                                  [&](const auto&) {
                                    return ExecutorFindings{"", down};
                                  }});
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   EXPECT_FALSE(report->ok());
   EXPECT_EQ(report->violations, 0);
   EXPECT_EQ(report->not_checked.size(), 2u);
@@ -513,7 +514,7 @@ TEST_F(AuditTest, NamesClosedCheckoutAndOnlyOrdersThatStayUnfinishedOutsideTheLo
   };
   const auto report = audit(database_->pool(), database_->deadline(), {}, AuditMode::kUnderLoad,
                             {.read_executor = read_empty_log});
-  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_OK(report);
   ASSERT_EQ(report->findings.size(), 2u) << report->to_string();
   EXPECT_EQ(report->findings[0].found, "closed: the log is older");
   EXPECT_EQ(report->findings[1].subject, lost);

@@ -9,6 +9,7 @@
 
 #include "json/json.h"
 #include "platform/os/fd.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -75,7 +76,7 @@ Outcome run(const std::string& input) {
 
 TEST(EmbedLines, WritesOneLinePerInputLine) {
   const Outcome whole = run("{\"text\":\"\"}\n{\"text\":\"abc\"}\n{ \"text\" : \"\\u00e9\" }");
-  EXPECT_TRUE(whole.status.ok()) << whole.status;
+  EXPECT_OK(whole.status);
   EXPECT_EQ(whole.output, line_of(0) + line_of(3) + line_of(2));
   EXPECT_EQ(whole.done, 3u);
   EXPECT_EQ(run("").output, "");
@@ -88,7 +89,7 @@ TEST(EmbedLines, PreservesOrderAcrossBatches) {
     expected += line_of(i % 700);
   }
   const Outcome all = run(input);
-  EXPECT_TRUE(all.status.ok()) << all.status;
+  EXPECT_OK(all.status);
   EXPECT_EQ(all.output, expected);
 }
 
@@ -117,8 +118,7 @@ TEST(EmbedLines, RejectsOverlongLine) {
 TEST(EmbedLines, WritesResultBeforeNextLineArrives) {
   Pipe in, out;
   std::jthread embedder([&] {
-    EXPECT_TRUE(
-        embed_lines(in.read_end.get(), out.write_end.get(), embed_length, [](uint64_t) {}).ok());
+    EXPECT_OK(embed_lines(in.read_end.get(), out.write_end.get(), embed_length, [](uint64_t) {}));
     out.write_end.close();
   });
   for (size_t length = 1; length < 4; ++length) {
@@ -136,10 +136,10 @@ TEST(EmbedLines, WritesResultBeforeNextLineArrives) {
 TEST(EmbedLines, NumbersUseShortestRoundTripForm) {
   const EmbeddedText text = {{101, 102}, {0.1f, -1.5e-9f, 1.0f / 3}};
   const auto line = format_embedded(text);
-  ASSERT_TRUE(line.ok());
+  ASSERT_OK(line);
   EXPECT_EQ(*line, "{\"ids\":[101,102],\"embedding\":[0.1,-1.5e-09,0.33333334]}\n");
   const auto value = json::parse(*line);
-  ASSERT_TRUE(value.ok()) << value.status();
+  ASSERT_OK(value);
   const auto& numbers = value->get_object().at("embedding").get_array();
   for (size_t i = 0; i < numbers.size(); ++i) {
     EXPECT_EQ(static_cast<float>(numbers[i].to_number<double>()), text.embedding[i]);

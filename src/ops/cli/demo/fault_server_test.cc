@@ -7,6 +7,7 @@
 #include "http/client.h"
 #include "json/json.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -29,7 +30,7 @@ class FaultServerTest : public testing::Test {
     endpoints.http_port = 1;  // no orchestrator listens on this port
     endpoints.database = database.conninfo();
     auto server = FaultServer::open(injector_, endpoints);
-    ASSERT_TRUE(server.ok()) << server.status();
+    ASSERT_OK(server);
     server_ = *std::move(server);
   }
   ~FaultServerTest() override { std::filesystem::remove_all(folder_); }
@@ -41,7 +42,7 @@ class FaultServerTest : public testing::Test {
     const auto response = client.request(
         method, "/faults", {{"Authorization", "Bearer " + address.substr(0, address.find('@'))}},
         body, base::Deadline::after(clock_, 10'000));
-    EXPECT_TRUE(response.ok()) << response.status();
+    EXPECT_OK(response);
     return {response->status, *json::parse(response->body)};
   }
 
@@ -97,7 +98,7 @@ TEST_F(FaultServerTest, AuditCountsNegativeFreeStockAsOversold) {
                                 "ALTER TABLE inventory.stock DISABLE TRIGGER guard",
                                 "UPDATE inventory.stock SET held = 2"}) {
     const auto done = own_database_->pool().query({statement}, {}, own_database_->deadline());
-    ASSERT_TRUE(done.ok()) << done.status();
+    ASSERT_OK(done);
   }
   ASSERT_NO_FATAL_FAILURE(open_server(*own_database_));
   const json::Value audit = wait_for_audit();
@@ -112,7 +113,7 @@ TEST_F(FaultServerTest, RejectsRequestWithoutSecret) {
   const auto response = client.request("POST", "/faults", {{"Authorization", "Bearer "}},
                                        R"({"action":"kill","process":"payment"})",
                                        base::Deadline::after(clock_, 10'000));
-  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_OK(response);
   EXPECT_EQ(response->status, 403);
   EXPECT_EQ(supervisor_.service("payment").unexpected_exits, 0);
 }

@@ -6,6 +6,7 @@
 
 #include "json/json.h"
 #include "tests/fakes/base/fake_clock.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -54,7 +55,7 @@ TEST(CheckoutBody, ContainsRequiredFields) {
   const base::SystemClock clock;
   const Shopper shopper = make_shopper(clock, random);
   const auto body = json::parse(checkout_body(shopper, {"bk_0001", 2}, "express"));
-  ASSERT_TRUE(body.ok()) << body.status();
+  ASSERT_OK(body);
   EXPECT_EQ(text_at(*body, "/items/0/book_id"), "bk_0001");
   EXPECT_EQ(text_at(*body, "/customer/email"), shopper.email);
   EXPECT_EQ(text_at(*body, "/card/number"), shopper.card_number);

@@ -16,6 +16,7 @@
 #include "platform/supervisor/status_file.h"
 #include "tests/fakes/http/server_fixture.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -32,7 +33,7 @@ class Status : public http::ServerTest {
     state_ = std::make_unique<platform::StateDir>(folder);
     std::filesystem::create_directories(state_->logs());
     auto lock = platform::StateLock::take(*state_);
-    EXPECT_TRUE(lock.ok()) << lock.status();
+    EXPECT_OK(lock);
     lock_.emplace(*std::move(lock));
     for (const auto& group : platform::service_groups())
       for (const platform::ServiceInstance& service : group) add_running(service.name);
@@ -41,7 +42,7 @@ class Status : public http::ServerTest {
     if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
     ServerTest::SetUp();
     database_ = postgres::TestDatabase::shared().conninfo();
-    ASSERT_TRUE(platform::write_heartbeat(*state_, clock_.wall_ms()).ok());
+    ASSERT_OK(platform::write_heartbeat(*state_, clock_.wall_ms()));
   }
   ~Status() override { std::filesystem::remove_all(state_->path()); }
 
@@ -67,10 +68,9 @@ class Status : public http::ServerTest {
     for (auto& [name, port] : endpoints.grpc)
       port = static_cast<uint16_t>(port_ - platform::kMetricsPortOffset);
     endpoints.orchestrator_metrics = {endpoints.http_port};
-    EXPECT_TRUE(platform::write_endpoints(state_->endpoints(), endpoints).ok());
-    EXPECT_TRUE(platform::write_status_file(state_->status(),
-                                            {.supervisor = getpid(), .services = services_})
-                    .ok());
+    EXPECT_OK(platform::write_endpoints(state_->endpoints(), endpoints));
+    EXPECT_OK(platform::write_status_file(state_->status(),
+                                          {.supervisor = getpid(), .services = services_}));
     ::testing::internal::CaptureStdout();
     const std::string folder = state_->path();
     const char* const argv[] = {"bookstore", "status", "--state", folder.c_str(), "--json"};
@@ -120,7 +120,7 @@ TEST_F(Status, ServiceThatHasNotBeenStartedIsNotHealthy) {
 
 TEST_F(Status, StaleHeartbeatIsReportedAsHangingSupervisor) {
   serve_readyz();
-  ASSERT_TRUE(platform::write_heartbeat(*state_, clock_.wall_ms() - 60'000).ok());
+  ASSERT_OK(platform::write_heartbeat(*state_, clock_.wall_ms() - 60'000));
   EXPECT_EQ(run_status(), 1);
   EXPECT_THAT(output_, HasSubstr("the supervisor is hanging"));
 }
@@ -166,12 +166,9 @@ TEST_F(Status, UncheckedBackupIsNotHealthy) {
   serve_readyz();
   const auto deadline = base::Deadline::after(clock_, 30'000);
   const auto holder = postgres::Connection::open(database_, clock_, deadline);
-  ASSERT_TRUE(holder.ok()) << holder.status();
-  ASSERT_TRUE(
-      (*holder)
-          ->run("SET idle_in_transaction_session_timeout = 0; BEGIN; LOCK operators.backup_state",
-                deadline)
-          .ok());
+  ASSERT_OK(holder);
+  ASSERT_OK((*holder)->run(
+      "SET idle_in_transaction_session_timeout = 0; BEGIN; LOCK operators.backup_state", deadline));
   EXPECT_EQ(run_status(), 1);
   EXPECT_THAT(output_, ::testing::HasSubstr("the backup needs attention (unknown)"));
 }

@@ -19,6 +19,7 @@
 #include "platform/state/original_folder.h"
 #include "postgres/connect.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli {
 namespace {
@@ -43,27 +44,27 @@ class BackupTest : public testing::Test {
     fs::create_directories(root_);
     fs::permissions(root_, fs::perms(0755));
     live_.emplace();
-    ASSERT_TRUE(keys::create_key_file(key_).ok());
+    ASSERT_OK(keys::create_key_file(key_));
     const std::string check_value = keys::key_check_value(*keys::load_platform_key_file(key_));
     value(url(), "SELECT orders.remember_key_check('" + check_value + "') AS value");
     value(url(), kCompletedOrder);
     const std::string books = *base::read_file(BOOKSTORE_SOURCE_DIR "/data/catalogue.csv");
-    ASSERT_TRUE(catalogue::import_text(books, live_->pool(), context_.clock).ok());
+    ASSERT_OK(catalogue::import_text(books, live_->pool(), context_.clock));
   }
   ~BackupTest() override { fs::remove_all(root_); }
 
   const std::string& url() const { return live_->conninfo(); }
   std::string value(const std::string& database, const std::string& sql) {
     const auto rows = (*context_.connect(database))->query({sql}, {}, context_.deadline());
-    EXPECT_TRUE(rows.ok()) << rows.status();
+    EXPECT_OK(rows);
     return rows.ok() && !rows->empty() ? std::string(rows->row_or_die().raw("value")) : "";
   }
   std::string restored_value(const std::string& sql) {
     std::string result;
-    EXPECT_TRUE(platform::with_embedded_postgres(state_, {}, stop_, [&](const auto& server) {
-                  result = value(server.shop_url(), sql);
-                  return absl::OkStatus();
-                }).ok());
+    EXPECT_OK(platform::with_embedded_postgres(state_, {}, stop_, [&](const auto& server) {
+      result = value(server.shop_url(), sql);
+      return absl::OkStatus();
+    }));
     return result;
   }
 
@@ -105,7 +106,7 @@ TEST_F(BackupTest, RestoreIntoEmptyFolderGivesShopThatWaitsForReconcile) {
   EXPECT_THAT(back_up(), HasSubstr("already exists"));
   ASSERT_EQ(restore({.backup = backup_}), "");
   EXPECT_EQ(*base::read_file(state_.key_file()), *base::read_file(key_));
-  EXPECT_TRUE(platform::check_original_folder(state_, "", false).ok());
+  EXPECT_OK(platform::check_original_folder(state_, "", false));
   EXPECT_EQ(restored_value("SELECT concat_ws('/', phase, closed_code, completed_transaction) AS "
                            "value FROM executor.cluster, orders.orders"),
             "none/restored/1");
@@ -161,7 +162,7 @@ TEST_F(BackupTest, ReplacedLogsOfThisShopAreMovedBackAndCloseCheckout) {
 TEST_F(BackupTest, NewClusterIgnoresOnlyMembersThatNeverHadALog) {
   add_member("executor", "00000000000000aa-1 log=lost");
   const fs::path snapshot = state_.path() / "executor" / "snapshot-1";
-  ASSERT_TRUE(base::write_file(snapshot, "").ok());
+  ASSERT_OK(base::write_file(snapshot, ""));
   EXPECT_THAT(restore({.database = url(), .new_cluster = true}), HasSubstr("has executor logs"));
   fs::remove(snapshot);
   EXPECT_EQ(restore({.database = url(), .new_cluster = true}), "");
@@ -172,9 +173,9 @@ TEST_F(BackupTest, ExecutorLogsPreventUseOfEmptyDatabaseAndCreationOfKey) {
   const auto check = [&](const std::string& database) {
     return platform::check_external_shop(state_, database, context_.clock, context_.deadline());
   };
-  EXPECT_TRUE(check(empty.conninfo()).ok());
+  EXPECT_OK(check(empty.conninfo()));
   add_member("executor-2", "00000000000000aa-1 log=intact");
-  EXPECT_TRUE(check(url()).ok());
+  EXPECT_OK(check(url()));
   EXPECT_TRUE(absl::IsFailedPrecondition(check(empty.conninfo())));
   EXPECT_FALSE(
       platform::ensure_platform_key(state_, empty.conninfo(), false, console_, stop_).ok());
@@ -183,11 +184,11 @@ TEST_F(BackupTest, ExecutorLogsPreventUseOfEmptyDatabaseAndCreationOfKey) {
 
 TEST_F(BackupTest, RestoreChangesNothingWithWrongKeyNewerSchemaOrDamagedArchive) {
   ASSERT_EQ(back_up(), "");
-  ASSERT_TRUE(keys::create_key_file(root_ / "other").ok());
+  ASSERT_OK(keys::create_key_file(root_ / "other"));
   EXPECT_THAT(restore({.backup = backup_, .key = root_ / "other"}), HasSubstr("is not the key"));
   BackupManifest newer = *open_backup(backup_, stop_);
   ++newer.contents.schema_version;
-  ASSERT_TRUE(base::write_file(backup_ / kBackupManifest, json::write(manifest_json(newer))).ok());
+  ASSERT_OK(base::write_file(backup_ / kBackupManifest, json::write(manifest_json(newer))));
   EXPECT_THAT(restore({.backup = backup_}), HasSubstr("a newer version"));
   fs::resize_file(backup_ / kBackupArchive, 1'000);
   EXPECT_THAT(restore({.backup = backup_}), HasSubstr("is damaged"));
@@ -200,7 +201,7 @@ TEST_F(BackupTest, BackupWithOtherSchemaFilesIsRefusedButItsCatalogueIsExported)
   manifest["schema_checksums"] = "other";
   for (const bool recorded : {true, false}) {
     if (!recorded) manifest.erase("schema_checksums");
-    ASSERT_TRUE(base::write_file(backup_ / kBackupManifest, json::write(manifest)).ok());
+    ASSERT_OK(base::write_file(backup_ / kBackupManifest, json::write(manifest)));
     EXPECT_THAT(restore({.backup = backup_}), HasSubstr("books.csv --backup " + backup_.string()));
   }
   EXPECT_FALSE(fs::exists(state_.path()));
@@ -242,7 +243,7 @@ TEST_F(BackupTest, FailedExternalRestoreBlocksUpAndCanBeRepeated) {
 }
 
 TEST_F(BackupTest, RestoreWithoutBackupAdoptsDatabaseAndResetsTimeline) {
-  ASSERT_TRUE(state_.create().ok());
+  ASSERT_OK(state_.create());
   std::ofstream(state_.path() / "database-1.timeline") << "00000009";
   ASSERT_EQ(restore({.database = url()}), "");
   EXPECT_EQ(value(url(), kClosure), "restored");
@@ -251,7 +252,7 @@ TEST_F(BackupTest, RestoreWithoutBackupAdoptsDatabaseAndResetsTimeline) {
 }
 
 TEST_F(BackupTest, RestoreIsADrillWithoutARepositoryUntilItTakesOver) {
-  ASSERT_TRUE(state_.create().ok());
+  ASSERT_OK(state_.create());
   std::ofstream(state_.config_file()) << "backup-repository = '/original'\n";
   EXPECT_THAT(restore({.database = url(), .target = {.time_ms = 1}}),
               HasSubstr("not a repository"));
@@ -263,7 +264,7 @@ TEST_F(BackupTest, RestoreIsADrillWithoutARepositoryUntilItTakesOver) {
 }
 
 TEST_F(BackupTest, MissingOrWrongKeyIsRefusedUntilReset) {
-  ASSERT_TRUE(state_.create().ok());
+  ASSERT_OK(state_.create());
   EXPECT_THAT(ensure_key(false), HasSubstr(state_.key_file().string() + " is missing"));
   EXPECT_FALSE(fs::exists(state_.key_file()));
   EXPECT_EQ(ensure_key(true), "");

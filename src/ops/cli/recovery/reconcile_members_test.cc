@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::cli::reconcile {
 namespace {
 
@@ -63,7 +65,7 @@ TEST(ReconcileSurvey, EachSituationPermitsTheRightCommand) {
 TEST(ReconcileSurvey, RestoredDatabaseIsReconciledWithoutALogIfAllMembersRespond) {
   cluster_record::ClusterRow restored = kRecorded;
   restored.closed_code = cluster_record::kRestored;
-  EXPECT_TRUE(check_survey(survey_members(restored, {member_with(1, "")}), false).ok());
+  EXPECT_OK(check_survey(survey_members(restored, {member_with(1, "")}), false));
   EXPECT_FALSE(check_survey(survey_members(restored, {kStoppedMember}), false).ok());
 }
 
@@ -71,7 +73,7 @@ TEST(ReconcileSurvey, ClusterThatHasNotStartedIsReconciledWithoutALog) {
   cluster_record::ClusterRow restored = kRecorded;
   restored.phase = cluster_record::Phase::kPending;
   restored.closed_code = cluster_record::kProviderAhead;
-  EXPECT_TRUE(check_survey(survey_members(restored, {member_with(1, "")}), false).ok());
+  EXPECT_OK(check_survey(survey_members(restored, {member_with(1, "")}), false));
   EXPECT_FALSE(check_survey(survey_members(restored, {kStoppedMember}), false).ok());
 }
 

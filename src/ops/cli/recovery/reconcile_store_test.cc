@@ -4,6 +4,7 @@
 
 #include "cli/audit/damaged_orders.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::cli::reconcile {
 namespace {
@@ -14,7 +15,7 @@ class ReconcileStore : public testing::Test {
     if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
     database_ = std::make_unique<postgres::TestDatabase>();
     sql("SELECT inventory.import_stock('{emma}', '{9}')");
-    ASSERT_TRUE(cluster_record::fence_cluster(pool(), deadline()).ok());
+    ASSERT_OK(cluster_record::fence_cluster(pool(), deadline()));
   }
   postgres::Pool& pool() { return database_->pool(); }
   base::Deadline deadline() const { return database_->deadline(); }
@@ -22,7 +23,7 @@ class ReconcileStore : public testing::Test {
 
   void sql(const std::string& text) {
     const absl::Status done = (*pool().acquire(deadline()))->run(text, deadline());
-    ASSERT_TRUE(done.ok()) << done;
+    ASSERT_OK(done);
   }
   // Returns the column `v` of all rows, sorted.
   std::string values(const std::string& query) {
@@ -131,7 +132,7 @@ TEST_F(ReconcileStore, ScanWithLongDeadlineGetsLongStatementTimeout) {
       "SELECT 'capture' AS step, 'approved' AS outcome, now() AS outcome_at "
       "WHERE current_setting('statement_timeout')::interval > '10 min'");
   const auto approvals = count_approvals(pool(), base::Deadline::after(pool().clock(), 900'000));
-  ASSERT_TRUE(approvals.ok()) << approvals.status();
+  ASSERT_OK(approvals);
   EXPECT_EQ(approvals->count, 1);
 }
 
@@ -252,7 +253,7 @@ TEST_F(ReconcileStore, LaterApprovalsDoNotHideThoseThatTheProviderLacks) {
   page_.Clear();
   at_provider('B', "capture", 'b');
   at_provider('C', "capture", 'c');
-  ASSERT_TRUE(cluster_record::fence_cluster(pool(), deadline()).ok());
+  ASSERT_OK(cluster_record::fence_cluster(pool(), deadline()));
   ASSERT_EQ(apply(make_plan(read())), absl::OkStatus());
   ASSERT_EQ(match_approvals(pool(), page_, unmatched, deadline()), absl::OkStatus());
   EXPECT_EQ(unmatched.count, 2);

@@ -5,6 +5,7 @@
 
 #include "base/file.h"
 #include "platform/config/config_file.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -18,9 +19,9 @@ class SavedFilesTest : public testing::Test {
     fs::create_directories(copy_.path());
     for (const char* name : {"platform.key", "fraud.key", "admin.token", "shop.toml", "terms.en.md",
                              "logo.png", "smtp", "unrelated"})
-      EXPECT_TRUE(ensure_key_file(original_.path() / name).ok());
+      EXPECT_OK(ensure_key_file(original_.path() / name));
     for (const auto& [name, values] : settings_)
-      EXPECT_TRUE(update_config(original_, {{name, values}}).ok());
+      EXPECT_OK(update_config(original_, {{name, values}}));
   }
   ~SavedFilesTest() override { fs::remove_all(root_); }
 
@@ -33,7 +34,7 @@ class SavedFilesTest : public testing::Test {
 };
 
 TEST_F(SavedFilesTest, InstalledOptionsNameTheCopiesAndNoRepository) {
-  ASSERT_TRUE(install_saved_files(collect_state_files(original_, settings_).value(), copy_).ok());
+  ASSERT_OK(install_saved_files(collect_state_files(original_, settings_).value(), copy_));
   const fs::path shop = copy_.path() / "settings/shop-settings";
   const fs::path password = copy_.path() / "settings/smtp-password-file/smtp";
   EXPECT_EQ(parse_config(base::read_file(copy_.config_file()).value()).value(),

@@ -7,6 +7,7 @@
 
 #include "base/file.h"
 #include "platform/options.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -45,11 +46,10 @@ TEST_F(ConfigFile, MissingFileGivesSafeDefaults) {
 }
 
 TEST_F(ConfigFile, StoredOptionsAreLoadedAndFileIsPrivate) {
-  ASSERT_TRUE(update_config(state_, {{"tls", Values{"true"}},
-                                     {"database", Values{"password='a\"b\\c' host=db"}},
-                                     {"fraud.log-level", Values{"debug"}},
-                                     {"allow-origin", Values{"https://a.example", "*"}}})
-                  .ok());
+  ASSERT_OK(update_config(state_, {{"tls", Values{"true"}},
+                                   {"database", Values{"password='a\"b\\c' host=db"}},
+                                   {"fraud.log-level", Values{"debug"}},
+                                   {"allow-origin", Values{"https://a.example", "*"}}}));
   ASSERT_EQ(load(), "");
   EXPECT_TRUE(options_.tls);
   EXPECT_EQ(options_.database, "password='a\"b\\c' host=db");
@@ -107,10 +107,9 @@ TEST_F(ConfigFile, RetentionOptionsAreCheckedBeforeAnythingStarts) {
 }
 
 TEST_F(ConfigFile, LostDatabaseLineDoesNotSelectEmbeddedDatabase) {
-  ASSERT_TRUE(write_endpoints(state_.endpoints(), {.http_port = 1,
-                                                   .database = "postgresql://db/shop",
-                                                   .database_is_external = true})
-                  .ok());
+  ASSERT_OK(write_endpoints(
+      state_.endpoints(),
+      {.http_port = 1, .database = "postgresql://db/shop", .database_is_external = true}));
   write("http = 81\n");
   EXPECT_THAT(load(), HasSubstr("the previous run used an external database"));
   EXPECT_EQ(load({{"database", Values{kPrivateDatabase}}}), "");

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -19,7 +20,7 @@ class SellingOptions : public ::testing::Test {
   std::string check(const std::string& publishable_key, const std::string& secret_key,
                     mode_t mode = 0600) {
     settings_["stripe-publishable-key"] = {publishable_key};
-    EXPECT_TRUE(base::write_file(file_, secret_key + "\n", {.durable = false}).ok());
+    EXPECT_OK(base::write_file(file_, secret_key + "\n", {.durable = false}));
     chmod(file_.c_str(), mode);
     const auto summary = check_selling_options(settings_, 0);
     return summary.value_or(std::string(summary.status().message()));

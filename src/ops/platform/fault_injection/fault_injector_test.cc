@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "platform/os/connection_owners.h"
 #include "platform/os/ports.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -84,7 +85,7 @@ class FaultProxyTest : public testing::Test {
     const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
     front_ = ports.at("front");
     echo_ = std::make_unique<EchoServer>(ports.at("behind"));
-    EXPECT_TRUE(proxy_.add_route("inventory", front_, ports.at("behind")).ok());
+    EXPECT_OK(proxy_.add_route("inventory", front_, ports.at("behind")));
   }
   Fd connect_to_proxy() const { return connect_to(front_); }
 
@@ -192,7 +193,7 @@ TEST(FaultProxyRoutes, InterceptorModifiesDataAndResetsConnection) {
                      ++bytes[0];
                      return bytes != "y";
                    });
-  ASSERT_TRUE(proxy.add_route("payment", ports.at("front"), ports.at("behind")).ok());
+  ASSERT_OK(proxy.add_route("payment", ports.at("front"), ports.at("behind")));
   const Fd caller = connect_to(ports.at("front"));
   ASSERT_EQ(write(caller.get(), "a", 1), 1);
   EXPECT_EQ(read_byte(caller, 10'000), 'b');
@@ -224,8 +225,8 @@ TEST(FaultProxyRoutes, RelaysThroughUnixSockets) {
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
   const EchoServer echo(ports.at("behind"));
   FaultProxy proxy([](uint16_t, uint16_t) { return std::string(); });
-  ASSERT_TRUE(proxy.add_route("postgres", folder / "inner", ports.at("behind")).ok());
-  ASSERT_TRUE(proxy.add_route("postgres", ports.at("front"), folder / "inner").ok());
+  ASSERT_OK(proxy.add_route("postgres", folder / "inner", ports.at("behind")));
+  ASSERT_OK(proxy.add_route("postgres", ports.at("front"), folder / "inner"));
   const Fd caller = connect_to(ports.at("front"));
   ASSERT_EQ(write(caller.get(), "a", 1), 1);
   EXPECT_EQ(read_byte(caller, 10'000), 'a');
@@ -272,7 +273,7 @@ class FaultInjectorTest : public testing::Test {
 TEST_F(FaultInjectorTest, FrozenProcessResumesOnHealAndOnDestruction) {
   {
     FaultInjector injector(supervisor_, proxy_, clock_);
-    ASSERT_TRUE(injector.inject("payment", Fault::kFreeze).ok());
+    ASSERT_OK(injector.inject("payment", Fault::kFreeze));
     EXPECT_TRUE(wait_for_state("payment", 'T'));
     EXPECT_EQ(injector.processes()[0].fault, Fault::kFreeze);
     EXPECT_GT(injector.processes()[0].remaining_ms, 0);
@@ -280,14 +281,14 @@ TEST_F(FaultInjectorTest, FrozenProcessResumesOnHealAndOnDestruction) {
     injector.heal("payment");
     EXPECT_TRUE(wait_for_state("payment", 'S'));
     EXPECT_EQ(injector.processes()[0].fault, std::nullopt);
-    ASSERT_TRUE(injector.inject("payment", Fault::kFreeze).ok());
+    ASSERT_OK(injector.inject("payment", Fault::kFreeze));
   }
   EXPECT_TRUE(wait_for_state("payment", 'S'));
 }
 
 TEST_F(FaultInjectorTest, SlowProcessIsPausedRepeatedly) {
   FaultInjector injector(supervisor_, proxy_, clock_);
-  ASSERT_TRUE(injector.inject("postgres", Fault::kSlow).ok());
+  ASSERT_OK(injector.inject("postgres", Fault::kSlow));
   for (int times = 0; times < 2; ++times) {
     EXPECT_TRUE(wait_for_state("postgres", 'T'));
     EXPECT_TRUE(wait_for_state("postgres", 'S'));
@@ -297,7 +298,7 @@ TEST_F(FaultInjectorTest, SlowProcessIsPausedRepeatedly) {
 TEST_F(FaultInjectorTest, KilledProcessIsRestarted) {
   FaultInjector injector(supervisor_, proxy_, clock_);
   const pid_t first = supervisor_.service("payment").pid;
-  ASSERT_TRUE(injector.inject("payment", Fault::kKill).ok());
+  ASSERT_OK(injector.inject("payment", Fault::kKill));
   EXPECT_TRUE(supervisor_.wait(
       "payment", [&](const ServiceView& view) { return is_running(view) && view.pid != first; },
       test_deadline()));
@@ -308,19 +309,19 @@ TEST_F(FaultInjectorTest, PartitionBlocksOnlyListedPeers) {
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
   const EchoServer echo(ports.at("behind"));
   FaultProxy proxy([](uint16_t, uint16_t) { return std::string("executor"); });
-  ASSERT_TRUE(proxy.add_route("payment", ports.at("front"), ports.at("behind")).ok());
+  ASSERT_OK(proxy.add_route("payment", ports.at("front"), ports.at("behind")));
   FaultInjector injector(supervisor_, proxy, clock_);
   const Fd caller = connect_to(ports.at("front"));
   for (const Partition& partition :
        {Partition{.peers = {"executor"}}, Partition{.peers = {"executor"}, .allow_inbound = true},
         Partition{.peers = {"executor"}, .allow_outbound = true}, Partition{}}) {
-    ASSERT_TRUE(injector.inject("payment", Fault::kCutOff, partition).ok());
+    ASSERT_OK(injector.inject("payment", Fault::kCutOff, partition));
     ASSERT_EQ(write(caller.get(), "e", 1), 1);
     EXPECT_EQ(read_byte(caller, 100), '\0');
     injector.heal("payment");
     EXPECT_EQ(read_byte(caller, 10'000), 'e');
   }
-  ASSERT_TRUE(injector.inject("payment", Fault::kCutOff, {.peers = {"inventory"}}).ok());
+  ASSERT_OK(injector.inject("payment", Fault::kCutOff, {.peers = {"inventory"}}));
   ASSERT_EQ(write(caller.get(), "f", 1), 1);
   EXPECT_EQ(read_byte(caller, 10'000), 'f');
 }

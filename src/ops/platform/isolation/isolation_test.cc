@@ -14,6 +14,7 @@
 #include "platform/isolation/runtime_folder.h"
 #include "platform/os/ports.h"
 #include "platform/supervisor/subprocess.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -41,7 +42,7 @@ TEST_F(IsolationTest, ChangeOwnerSkipsLinksInFolder) {
   std::filesystem::create_symlink(folder_ / "secret", folder_ / "data/file_link");
   std::filesystem::create_directory_symlink(folder_, folder_ / "data/folder_link");
   std::filesystem::create_hard_link(folder_ / "secret", folder_ / "data/hard_link");
-  ASSERT_TRUE(change_owner(folder_ / "data", kOtherUser, kOtherUser).ok());
+  ASSERT_OK(change_owner(folder_ / "data", kOtherUser, kOtherUser));
   EXPECT_EQ(owner_of(folder_ / "data/log"), kOtherUser);
   EXPECT_EQ(owner_of(folder_ / "secret"), 0u);
   EXPECT_EQ(owner_of(folder_), 0u);
@@ -52,7 +53,7 @@ TEST_F(IsolationTest, RuntimeFolderReplacesStaleFolderAndIsDeletedAfterUse) {
   std::filesystem::create_directories(path / "7101");
   {
     const auto runtime = RuntimeFolder::create(StateDir(folder_));
-    ASSERT_TRUE(runtime.ok()) << runtime.status();
+    ASSERT_OK(runtime);
     EXPECT_TRUE(std::filesystem::is_empty(path));
     EXPECT_EQ(std::filesystem::status(path).permissions(), std::filesystem::perms::owner_all);
   }
@@ -73,7 +74,7 @@ TEST_F(IsolationTest, ReservedPortIsInUseUntilReleased) {
   const uint16_t port = choose_consecutive_ports(1, random).value();
   {
     const auto sockets = reserve_address("localhost:" + std::to_string(port), geteuid());
-    ASSERT_TRUE(sockets.ok()) << sockets.status();
+    ASSERT_OK(sockets);
     EXPECT_FALSE(port_is_free(port));
   }
   EXPECT_TRUE(port_is_free(port));
@@ -85,7 +86,7 @@ TEST_F(IsolationTest, SameUserCannotReservePortTwice) {
   const std::string port = std::to_string(choose_consecutive_ports(1, random).value());
   for (const std::string first : {"localhost:", "0.0.0.0:"}) {
     const auto sockets = reserve_address(first + port, geteuid());
-    ASSERT_TRUE(sockets.ok()) << sockets.status();
+    ASSERT_OK(sockets);
     for (const std::string second : {"localhost:", "0.0.0.0:"})
       EXPECT_TRUE(absl::IsAlreadyExists(reserve_address(second + port, geteuid()).status()))
           << first << ' ' << second;

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "platform/os/fd.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -77,7 +78,7 @@ TEST(Ports, WaitsForPortWithoutVisibleOwner) {
     close(pair[0]);
     close(pair[1]);
   });
-  EXPECT_TRUE(wait_for_port(port, clock, base::Deadline::after(clock, 10'000)).ok());
+  EXPECT_OK(wait_for_port(port, clock, base::Deadline::after(clock, 10'000)));
   closer.join();
 }
 
@@ -107,7 +108,7 @@ TEST(Ports, OneBusyDefaultReassignsAllPortsWithDistinctMetricsPorts) {
   const Listener listener;
   base::SeededRandom random(7);
   const auto chosen = choose_ports({{"inventory", listener.port}, {"payment", 1}}, random);
-  ASSERT_TRUE(chosen.ok());
+  ASSERT_OK(chosen);
   std::set<int> ports;
   for (const auto& [name, port] : *chosen) {
     EXPECT_GE(port, 10'000);
@@ -127,7 +128,7 @@ TEST(Ports, BusyOrTooHighMetricsPortIsReplaced) {
 }
 
 TEST(Ports, AddressOfAnotherMachineIsRejected) {
-  EXPECT_TRUE(check_listen_address("0.0.0.0", 0).ok());
+  EXPECT_OK(check_listen_address("0.0.0.0", 0));
   EXPECT_EQ(check_listen_address("203.0.113.77", 0).code(), absl::StatusCode::kFailedPrecondition);
 }
 
@@ -148,12 +149,12 @@ TEST(Ports, ChosenPortIsFreeForServersButIsNotChosenAgain) {
 TEST(Ports, ReservedPortIsNotChosen) {
   base::SeededRandom random(7);
   const auto first = choose_free_ports({{"inventory", 0}}, random);
-  ASSERT_TRUE(first.ok());
+  ASSERT_OK(first);
   const uint16_t port = first->at("inventory");
   for (const uint16_t reserved : {port, static_cast<uint16_t>(port + kMetricsPortOffset)}) {
     base::SeededRandom again(7);
     const auto other = choose_ports({{"inventory", port}}, again, {reserved});
-    ASSERT_TRUE(other.ok());
+    ASSERT_OK(other);
     EXPECT_NE(other->at("inventory"), port);
     EXPECT_NE(other->at("inventory"), reserved);
   }

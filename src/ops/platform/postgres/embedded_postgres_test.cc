@@ -16,6 +16,7 @@
 #include "platform/supervisor/signals.h"
 #include "platform/wait_ready.h"
 #include "postgres/connection.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -62,7 +63,7 @@ class EmbeddedPostgresTest : public ::testing::Test {
 
   static StateDir make_state_dir() {
     StateDir state(fs::temp_directory_path() / ("pg_test." + std::to_string(getpid())));
-    EXPECT_TRUE(state.create().ok());
+    EXPECT_OK(state.create());
     // the server's user must be able to traverse it
     fs::permissions(state.path(), fs::perms(0755));
     return state;
@@ -79,7 +80,7 @@ class EmbeddedPostgresTest : public ::testing::Test {
 
 TEST_F(EmbeddedPostgresTest, OnlyTheSuperuserMayOpenAReplicationConnection) {
   Supervisor supervisor(logs_, clock_, random_);
-  ASSERT_TRUE(start(supervisor).ok());
+  ASSERT_OK(start(supervisor));
   const auto identify = [&](const char* role) {
     const std::string url = database_->url(role, "postgres") + "&replication=true";
     return run_subprocess({.argv = {"/usr/bin/env", "psql", "-Xw", url, "-c", "IDENTIFY_SYSTEM"}})
@@ -92,25 +93,25 @@ TEST_F(EmbeddedPostgresTest, OnlyTheSuperuserMayOpenAReplicationConnection) {
 
 TEST_F(EmbeddedPostgresTest, UrlOverridesTheVariablesForAnotherServer) {
   Supervisor supervisor(logs_, clock_, random_);
-  ASSERT_TRUE(start(supervisor).ok());
+  ASSERT_OK(start(supervisor));
   const auto result = run_subprocess(
       {.argv = {"/usr/bin/env", "PGPORT=1", "PGHOST=/nowhere", "PGUSER=other", "PGDATABASE=other",
                 "psql", "-Xw", database_->url("postgres", "postgres"), "-c", "SELECT"}});
-  EXPECT_TRUE(result.value().ok()) << result->output;
+  EXPECT_OK(result.value()) << result->output;
 }
 
 TEST_F(EmbeddedPostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {
   {
     Supervisor supervisor(logs_, clock_, random_);
-    ASSERT_TRUE(start(supervisor).ok());
+    ASSERT_OK(start(supervisor));
     // The supervisor's destructor kills the server.
   }
   const Subprocess other = spawn_unrelated_process();
   const std::string pid = std::to_string(other.pid);
   const std::string lock = pid + "\n" + database_->data().string() + "\n1\n5432\n" +
                            socket_.string() + "\n\n  1 1\nready   \n";
-  ASSERT_TRUE(base::write_file(database_->data() / "postmaster.pid", lock).ok());
-  ASSERT_TRUE(base::write_file(socket_ / ".s.PGSQL.5432.lock", lock).ok());
+  ASSERT_OK(base::write_file(database_->data() / "postmaster.pid", lock));
+  ASSERT_OK(base::write_file(socket_ / ".s.PGSQL.5432.lock", lock));
   fs::remove(socket_ / ".s.PGSQL.5432");
   create_stale_socket(socket_ / ".s.PGSQL.5432");
 
@@ -124,12 +125,12 @@ TEST_F(EmbeddedPostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {
 
 TEST_F(EmbeddedPostgresTest, ProvisionedRoleCanReadDataDirectorySetting) {
   Supervisor supervisor(logs_, clock_, random_);
-  ASSERT_TRUE(start(supervisor).ok());
+  ASSERT_OK(start(supervisor));
   const auto deadline = base::Deadline::after(clock_, 60'000);
-  ASSERT_TRUE(database_->provision(clock_, deadline).ok());
+  ASSERT_OK(database_->provision(clock_, deadline));
   const auto connection =
       postgres::Connection::open(database_->url("bookstore", "bookstore"), clock_, deadline);
-  ASSERT_TRUE(connection.ok());
+  ASSERT_OK(connection);
   const absl::Status shown = (*connection)->run("SHOW data_directory", deadline);
   EXPECT_TRUE(shown.ok()) << base::describe(shown);
   supervisor.stop({"postgres"});
@@ -137,19 +138,19 @@ TEST_F(EmbeddedPostgresTest, ProvisionedRoleCanReadDataDirectorySetting) {
 
 TEST_F(EmbeddedPostgresTest, IsReadyOnlyAfterArchiveRecovery) {
   const fs::path data = database_->data();
-  ASSERT_TRUE(base::write_file(data / "recovery.signal", "").ok());
+  ASSERT_OK(base::write_file(data / "recovery.signal", ""));
   // A slow archive keeps the server in recovery after it has become consistent.
   std::ofstream(data / "postgresql.auto.conf") << "restore_command = 'sleep 0.2; false'\n";
   Supervisor supervisor(logs_, clock_, random_);
-  ASSERT_TRUE(start(supervisor).ok());
+  ASSERT_OK(start(supervisor));
   EXPECT_FALSE(fs::exists(data / "recovery.signal"));
-  EXPECT_TRUE(database_->provision(clock_, base::Deadline::after(clock_, 60'000)).ok());
+  EXPECT_OK(database_->provision(clock_, base::Deadline::after(clock_, 60'000)));
   supervisor.stop({"postgres"});
 }
 
 TEST_F(EmbeddedPostgresTest, ReportsOtherRunningServerAndLeavesItRunning) {
   Supervisor theirs(logs_, clock_, random_);
-  ASSERT_TRUE(start(theirs).ok());
+  ASSERT_OK(start(theirs));
   const pid_t server = theirs.service("postgres").pid;
   EXPECT_EQ(StaleLocks(database_->data(), socket_).server(), server);
 

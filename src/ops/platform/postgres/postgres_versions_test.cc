@@ -6,6 +6,7 @@
 
 #include "base/file.h"
 #include "base/status.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -19,7 +20,7 @@ class PostgresVersionsTest : public ::testing::Test {
   ~PostgresVersionsTest() override { fs::remove_all(data_); }
 
   void write_pg_version(const std::string& version) {
-    ASSERT_TRUE(base::write_file(data_ / "PG_VERSION", version + "\n").ok());
+    ASSERT_OK(base::write_file(data_ / "PG_VERSION", version + "\n"));
   }
 
   const fs::path data_ =
@@ -51,9 +52,8 @@ TEST_F(PostgresVersionsTest, MissingVersionErrorNamesPackageToInstall) {
 TEST_F(PostgresVersionsTest, NamedProgramsCreateNewDatabasesAndDoNotHideOtherVersions) {
   constexpr char kVariable[] = "BOOKSTORE_POSTGRES_BIN";
   const std::string before = std::getenv(kVariable) != nullptr ? std::getenv(kVariable) : "";
-  ASSERT_TRUE(
-      base::write_file(data_ / "postgres", "#!/bin/sh\necho '(PostgreSQL) 7.4'", {.mode = 0700})
-          .ok());
+  ASSERT_OK(
+      base::write_file(data_ / "postgres", "#!/bin/sh\necho '(PostgreSQL) 7.4'", {.mode = 0700}));
   unsetenv(kVariable);
   PostgresVersions expected = installed_postgres().value_or(PostgresVersions());
   expected[7] = data_;

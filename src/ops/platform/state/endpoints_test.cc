@@ -10,6 +10,7 @@
 #include "configuration/option_table.h"
 #include "platform/service_specs.h"
 #include "platform/state/state_dir.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -39,9 +40,9 @@ Endpoints make_endpoints(int orchestrators) {
 TEST_F(EndpointsFile, WriteThenReadRoundTrips) {
   for (const int orchestrators : {1, 2, configuration::kOrchestratorsMax}) {
     const Endpoints written = make_endpoints(orchestrators);
-    ASSERT_TRUE(write_endpoints(path_, written).ok());
+    ASSERT_OK(write_endpoints(path_, written));
     const auto read = read_endpoints(path_);
-    ASSERT_TRUE(read.ok()) << read.status();
+    ASSERT_OK(read);
     EXPECT_EQ(*read, written);
   }
 }

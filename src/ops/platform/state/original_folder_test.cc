@@ -6,6 +6,7 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "platform/state/endpoints.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::platform {
 namespace {
@@ -23,11 +24,10 @@ class OriginalFolderTest : public testing::Test {
   // Leaves the files of one run of `up` in `shop_`.
   void run_with(const std::string& url) {
     ASSERT_EQ(error_of(shop_, url), "");
-    ASSERT_TRUE(write_endpoints(shop_.endpoints(), {.http_port = 8080,
-                                                    .database = url,
-                                                    .database_is_external = !url.empty(),
-                                                    .key_file = shop_.key_file()})
-                    .ok());
+    ASSERT_OK(write_endpoints(shop_.endpoints(), {.http_port = 8080,
+                                                  .database = url,
+                                                  .database_is_external = !url.empty(),
+                                                  .key_file = shop_.key_file()}));
   }
   void run_with_link() {
     fs::create_directory_symlink(root_ / "system", shop_.database());
@@ -92,7 +92,7 @@ TEST_F(OriginalFolderTest, FolderWithoutLocationFileIsAcceptedAndItsCopyIsRefuse
 }
 
 TEST_F(OriginalFolderTest, UnfinishedRestoreIsRefused) {
-  ASSERT_TRUE(base::write_file(shop_.restore_marker(), "").ok());
+  ASSERT_OK(base::write_file(shop_.restore_marker(), ""));
   EXPECT_THAT(error_of(shop_, "", /*moved=*/true), HasSubstr("did not finish"));
 }
 

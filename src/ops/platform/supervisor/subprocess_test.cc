@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::platform {
 namespace {
 
@@ -14,7 +16,7 @@ SubprocessSpec shell(const std::string& script) {
 
 TEST(Subprocess, RunReturnsOutputAndExitStatus) {
   const auto finished = run_subprocess(shell("echo out; echo err >&2; exit 3"));
-  ASSERT_TRUE(finished.ok()) << finished.status();
+  ASSERT_OK(finished);
   EXPECT_EQ(finished->output, "out\nerr\n");
   EXPECT_FALSE(finished->ok());
   EXPECT_EQ(describe_exit(finished->wait_status), "exit code 3");
@@ -24,7 +26,7 @@ TEST(Subprocess, ChildDoesNotInheritAnIgnoredStopSignal) {
   const auto previous = signal(SIGINT, SIG_IGN);
   const auto finished = run_subprocess(shell("kill -INT $$"));
   signal(SIGINT, previous);
-  ASSERT_TRUE(finished.ok());
+  ASSERT_OK(finished);
   EXPECT_TRUE(WIFSIGNALED(finished->wait_status));
 }
 
@@ -47,7 +49,7 @@ TEST(Subprocess, EnvironmentOverridesInheritedVariables) {
   SubprocessSpec spec = shell("echo $BOOKSTORE_CHILD_TEST");
   spec.environment = {"BOOKSTORE_CHILD_TEST=ours"};
   const auto finished = run_subprocess(spec);
-  ASSERT_TRUE(finished.ok());
+  ASSERT_OK(finished);
   EXPECT_EQ(finished->output, "ours\n");
 }
 
@@ -66,12 +68,12 @@ TEST(Subprocess, AppliesBatchScheduling) {
 
 TEST(Subprocess, RunsInOwnProcessGroup) {
   const auto child = spawn(shell("read never"));
-  ASSERT_TRUE(child.ok());
+  ASSERT_OK(child);
   int wait_status = 0;
   ASSERT_EQ(waitpid(child->pid, &wait_status, 0), child->pid);
   const auto finished =
       run_subprocess(shell("test $(cut -d ' ' -f 5 /proc/$$/stat) -eq $$ && echo own"));
-  ASSERT_TRUE(finished.ok());
+  ASSERT_OK(finished);
   EXPECT_EQ(finished->output, "own\n");
 }
 

@@ -16,6 +16,7 @@
 #include "rpc/call_context.h"
 #include "rpc/client.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -65,7 +66,7 @@ class FraudAdminTest : public testing::Test {
   static base::WallMs now_ms() { return pool().clock().wall_ms(); }
   static void sql(const std::string& text) {
     const absl::Status status = pool().acquire(deadline()).value()->run(text, deadline());
-    ASSERT_TRUE(status.ok()) << status;
+    ASSERT_OK(status);
   }
   static int64_t rows_of(const std::string& table) {
     const std::string query = "SELECT count(*) AS n FROM " + table;
@@ -122,7 +123,7 @@ class FraudAdminTest : public testing::Test {
   // Returns the stored value of a feature for a new order of `buyer`.
   float next_feature(std::string_view name, const std::string& buyer = "ada") {
     const std::string order_id = scored_order(buyer);
-    EXPECT_TRUE(instance_->writer.flush(deadline()).ok());
+    EXPECT_OK(instance_->writer.flush(deadline()));
     const auto stored = store::read_assessment(pool(), order_id, deadline());
     return stored.value().value().features[feature_index(name).value()];
   }
@@ -159,9 +160,8 @@ class FraudAdminTest : public testing::Test {
         .review_from = 0.4,
         .terms = {{.feature = index_of(Feature::kAmount), .maximum = 500, .weight = 0.001}},
         .trained_on = {1, 2, 100, 40}};
-    ASSERT_TRUE(
-        store::add_shadow_model(pool(), version, write_model(model), "me", deadline()).ok());
-    ASSERT_TRUE(instance_->stored.refresh(deadline()).ok());
+    ASSERT_OK(store::add_shadow_model(pool(), version, write_model(model), "me", deadline()));
+    ASSERT_OK(instance_->stored.refresh(deadline()));
   }
   absl::StatusOr<fraud::PromoteModelReply> promote(const std::string& version) {
     fraud::PromoteModelRequest request;
@@ -192,7 +192,7 @@ TEST_F(FraudAdminTest, FraudLabelCountsForLaterOrdersAfterRestartUntilWithdrawn)
 TEST_F(FraudAdminTest, RepeatedLabelKeepsItsTimeAndDifferentLabelReplacesIt) {
   const std::string order_id = scored_order();
   fraud::PutLabelsRequest request = chargebacks({order_id});
-  ASSERT_TRUE(call(fraud::kPutLabels, request).ok());
+  ASSERT_OK(call(fraud::kPutLabels, request));
   sql("UPDATE fraud.label SET known_at_ms = 7");
   EXPECT_EQ(call(fraud::kPutLabels, request).value().unchanged(), 1u);
   EXPECT_EQ(assessment(order_id).label().known_at_ms(), 7);
@@ -205,7 +205,7 @@ TEST_F(FraudAdminTest, ReviewReplacesReviewButNotChargeback) {
   const std::string order_id = scored_order();
   fraud::PutLabelsRequest review = chargebacks({order_id});
   review.mutable_labels(0)->mutable_label()->set_source(fraud::LABEL_SOURCE_REVIEW);
-  ASSERT_TRUE(call(fraud::kPutLabels, review).ok());
+  ASSERT_OK(call(fraud::kPutLabels, review));
   review.mutable_labels(0)->mutable_label()->set_fraud(false);
   EXPECT_EQ(call(fraud::kPutLabels, review).value().replaced(), 1u);
   EXPECT_EQ(call(fraud::kPutLabels, chargebacks({order_id})).value().replaced(), 1u);
@@ -218,18 +218,18 @@ TEST_F(FraudAdminTest, ReviewReplacesReviewButNotChargeback) {
 TEST_F(FraudAdminTest, OnlyNewFraudLabelDeletesAllowEntriesOfItsCardAndEmail) {
   const std::string trusted = scored_order(), stolen = scored_order(), other = scored_order("bob");
   const auto allow = [&](fraud::Subject subject, const std::string& order_id) {
-    ASSERT_TRUE(call(fraud::kPutListEntry, entry(fraud::LIST_KIND_ALLOW, subject, order_id)).ok());
+    ASSERT_OK(call(fraud::kPutListEntry, entry(fraud::LIST_KIND_ALLOW, subject, order_id)));
   };
   allow(fraud::SUBJECT_CARD, trusted);
   allow(fraud::SUBJECT_EMAIL, trusted);
   allow(fraud::SUBJECT_CARD, other);
   fraud::PutLabelsRequest labels = chargebacks({stolen, other});
   labels.mutable_labels(1)->mutable_label()->set_fraud(false);
-  ASSERT_TRUE(call(fraud::kPutLabels, labels).ok());
+  ASSERT_OK(call(fraud::kPutLabels, labels));
   EXPECT_EQ(rows_of("fraud.list_entry"), 1);
   EXPECT_EQ(score(new_order()).verdict(), fraud::VERDICT_REVIEW);
   allow(fraud::SUBJECT_CARD, trusted);
-  ASSERT_TRUE(call(fraud::kPutLabels, labels).ok());
+  ASSERT_OK(call(fraud::kPutLabels, labels));
   EXPECT_EQ(rows_of("fraud.list_entry"), 2);
 }
 
@@ -263,16 +263,15 @@ TEST_F(FraudAdminTest, LabelWithoutAssessmentUsesIdentifiersUntilAssessmentArriv
   EXPECT_EQ(next_feature("email_frauds_7d"), 1);
   score(order_id);
   EXPECT_EQ(next_feature("card_frauds_7d"), 0);
-  ASSERT_TRUE(instance_->stored.refresh(deadline()).ok());
+  ASSERT_OK(instance_->stored.refresh(deadline()));
   EXPECT_EQ(next_feature("card_frauds_7d"), 1);
 }
 
 TEST_F(FraudAdminTest, PagesReturnEveryLabelAndEntryOnce) {
   for (const char* buyer : {"a", "b", "c"}) {
     const std::string id = scored_order(buyer);
-    ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({id})).ok());
-    ASSERT_TRUE(
-        call(fraud::kPutListEntry, entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, id)).ok());
+    ASSERT_OK(call(fraud::kPutLabels, chargebacks({id})));
+    ASSERT_OK(call(fraud::kPutListEntry, entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, id)));
   }
   fraud::ListLabelsRequest labels;
   labels.set_limit(2);
@@ -290,7 +289,7 @@ TEST_F(FraudAdminTest, PagesReturnEveryLabelAndEntryOnce) {
 TEST_F(FraudAdminTest, DamagedEntryIsMarkedMatchesNothingAndCanBeRemoved) {
   for (const char* buyer : {"intact", "damaged"}) {
     const auto block = entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, scored_order(buyer));
-    ASSERT_TRUE(call(fraud::kPutListEntry, block).ok());
+    ASSERT_OK(call(fraud::kPutListEntry, block));
   }
   sql("ALTER TABLE fraud.list_entry ALTER note DROP NOT NULL;"
       " UPDATE fraud.list_entry SET note = NULL WHERE id = (SELECT max(id) FROM fraud.list_entry)");
@@ -310,13 +309,13 @@ TEST_F(FraudAdminTest, DamagedEntryIsMarkedMatchesNothingAndCanBeRemoved) {
 
   fraud::RemoveListEntryRequest removal;
   removal.set_id(first.entries(0).id());
-  EXPECT_TRUE(call(fraud::kRemoveListEntry, removal).ok());
+  EXPECT_OK(call(fraud::kRemoveListEntry, removal));
   EXPECT_EQ(rows_of("fraud.list_entry"), 1);
   sql("ALTER TABLE fraud.list_entry ALTER note SET NOT NULL");
 }
 
 TEST_F(FraudAdminTest, LabelListContinuesAfterMalformedOrderId) {
-  ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({new_order(), new_order()})).ok());
+  ASSERT_OK(call(fraud::kPutLabels, chargebacks({new_order(), new_order()})));
   sql("UPDATE fraud.label SET order_id = 'wrong id'"
       " WHERE order_id = (SELECT max(order_id) FROM fraud.label)");
   fraud::ListLabelsRequest request;
@@ -326,7 +325,7 @@ TEST_F(FraudAdminTest, LabelListContinuesAfterMalformedOrderId) {
   EXPECT_EQ(first.labels(0).order_id(), "wrong id");
   request.set_cursor(first.next_cursor());
   const auto second = call(fraud::kListLabels, request);
-  ASSERT_TRUE(second.ok()) << second.status();
+  ASSERT_OK(second);
   EXPECT_EQ(second->labels_size(), 1);
   EXPECT_EQ(second->next_cursor(), "");
 
@@ -336,7 +335,7 @@ TEST_F(FraudAdminTest, LabelListContinuesAfterMalformedOrderId) {
 }
 
 TEST_F(FraudAdminTest, DamagedLabelIsMarkedAndCanBeWithdrawn) {
-  ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({new_order(), new_order()})).ok());
+  ASSERT_OK(call(fraud::kPutLabels, chargebacks({new_order(), new_order()})));
   sql("ALTER TABLE fraud.label ALTER recorded_by DROP NOT NULL; UPDATE fraud.label"
       " SET recorded_by = NULL WHERE order_id = (SELECT max(order_id) FROM fraud.label)");
   fraud::ListLabelsRequest request;
@@ -352,14 +351,14 @@ TEST_F(FraudAdminTest, DamagedLabelIsMarkedAndCanBeWithdrawn) {
   fraud::WithdrawLabelRequest withdrawal;
   withdrawal.set_order_id(first.labels(0).order_id());
   EXPECT_THAT(assessment(withdrawal.order_id()).label().damage(), HasSubstr("recorded_by"));
-  EXPECT_TRUE(call(fraud::kWithdrawLabel, withdrawal).ok());
+  EXPECT_OK(call(fraud::kWithdrawLabel, withdrawal));
   EXPECT_EQ(rows_of("fraud.label"), 1);
   sql("ALTER TABLE fraud.label ALTER recorded_by SET NOT NULL");
 }
 
 TEST_F(FraudAdminTest, BlockRejectsUntilItIsRemovedAndCanOnlyBeExtended) {
   auto request = entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, scored_order());
-  ASSERT_TRUE(call(fraud::kPutListEntry, request).ok());
+  ASSERT_OK(call(fraud::kPutListEntry, request));
   const std::string blocked = new_order();
   EXPECT_THAT(score(blocked).reasons(), ElementsAre("blocked_card"));
   EXPECT_THAT(assessment(blocked).assessment().active().forced_by(), ElementsAre("blocked_card"));
@@ -372,10 +371,10 @@ TEST_F(FraudAdminTest, BlockRejectsUntilItIsRemovedAndCanOnlyBeExtended) {
   request.set_expires_at_ms(request.expires_at_ms() + kDayMs);
   EXPECT_THAT(call(fraud::kPutListEntry, request).status().ToString(),
               HasSubstr("entry " + std::to_string(removal.id()) + " blocks this card"));
-  ASSERT_TRUE(call(fraud::kRemoveListEntry, removal).ok());
+  ASSERT_OK(call(fraud::kRemoveListEntry, removal));
   removal.set_id(call(fraud::kPutListEntry, request).value().entry().id());
   EXPECT_THAT(score(new_order()).reasons(), ElementsAre("allowed_card"));
-  ASSERT_TRUE(call(fraud::kRemoveListEntry, removal).ok());
+  ASSERT_OK(call(fraud::kRemoveListEntry, removal));
   EXPECT_THAT(score(new_order()).reasons(), ElementsAre());
   EXPECT_EQ(code_of(call(fraud::kRemoveListEntry, removal)), "list_entry_not_found");
 }
@@ -383,7 +382,7 @@ TEST_F(FraudAdminTest, BlockRejectsUntilItIsRemovedAndCanOnlyBeExtended) {
 TEST_F(FraudAdminTest, BlockOfTypedEmailIsMarkedOnceTheKeyIsReplaced) {
   auto request = entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_EMAIL, "");
   request.set_value(" ADA@example.com");
-  ASSERT_TRUE(call(fraud::kPutListEntry, request).ok());
+  ASSERT_OK(call(fraud::kPutListEntry, request));
   EXPECT_EQ(score(new_order()).verdict(), fraud::VERDICT_REJECT);
   card_is_mistyped_ = true;
   EXPECT_THAT(score(new_order()).reasons(), ElementsAre()) << "a mistyped card reveals no entry";
@@ -431,7 +430,7 @@ TEST_F(FraudAdminTest, ModelAffectsVerdictsOnlyBetweenPromotionAndDemotion) {
   }
   fraud::PutLabelsRequest labels = chargebacks(order_ids);
   labels.mutable_labels(0)->mutable_label()->set_fraud(false);
-  ASSERT_TRUE(call(fraud::kPutLabels, labels).ok());
+  ASSERT_OK(call(fraud::kPutLabels, labels));
   ASSERT_EQ(promote("model-1").status(), absl::OkStatus());
   EXPECT_EQ(score(new_order()).rules_version(), "model-1");
   EXPECT_EQ(call(fraud::kDemoteModel, {}).value().previous_version(), "model-1");
@@ -443,9 +442,9 @@ TEST_F(FraudAdminTest, ShadowRulesForceAVerdictBesideTheScoreOfTheActiveModel) {
   std::ofstream(file) << R"({"version":"strict","review_from":0.1,"reject_from":0.2,
       "rules":[{"code":"anything","when":{"amount":1},"weight":0.9}]})";
   add_model("model-1");
-  ASSERT_TRUE(store::promote_model(pool(), "model-1", deadline()).ok());
+  ASSERT_OK(store::promote_model(pool(), "model-1", deadline()));
   instance_.emplace(pool(), file);
-  ASSERT_TRUE(instance_->rules.reload().ok());
+  ASSERT_OK(instance_->rules.reload());
   std::filesystem::remove(file);
   const fraud::Assessment stored = assessment(scored_order()).assessment();
   EXPECT_TRUE(stored.shadow().by_model());
@@ -456,12 +455,12 @@ TEST_F(FraudAdminTest, ShadowRulesForceAVerdictBesideTheScoreOfTheActiveModel) {
 
 TEST_F(FraudAdminTest, InvalidStoredModelLeavesRunningModelInUse) {
   add_model("model-1");
-  ASSERT_TRUE(store::promote_model(pool(), "model-1", deadline()).ok());
-  ASSERT_TRUE(instance_->stored.refresh(deadline()).ok());
-  ASSERT_TRUE(store::add_shadow_model(pool(), "damaged", "{", "me", deadline()).ok());
+  ASSERT_OK(store::promote_model(pool(), "model-1", deadline()));
+  ASSERT_OK(instance_->stored.refresh(deadline()));
+  ASSERT_OK(store::add_shadow_model(pool(), "damaged", "{", "me", deadline()));
   EXPECT_EQ(code_of(promote("damaged")), "model_invalid");
-  ASSERT_TRUE(store::promote_model(pool(), "damaged", deadline()).ok());
-  ASSERT_TRUE(instance_->stored.refresh(deadline()).ok());
+  ASSERT_OK(store::promote_model(pool(), "damaged", deadline()));
+  ASSERT_OK(instance_->stored.refresh(deadline()));
   EXPECT_EQ(score(new_order()).rules_version(), "model-1");
   EXPECT_THAT(instance_->stored.degraded_reason(), HasSubstr("model damaged is invalid"));
   instance_.emplace(pool());
@@ -470,7 +469,7 @@ TEST_F(FraudAdminTest, InvalidStoredModelLeavesRunningModelInUse) {
 
 TEST_F(FraudAdminTest, StoredVersionKeepsItsDocumentAndRetiredModelsAreBounded) {
   for (int64_t i = store::kRetiredModelsMax + 1; i >= 0; --i)
-    ASSERT_TRUE(store::add_shadow_model(pool(), std::to_string(i), "", "me", deadline()).ok());
+    ASSERT_OK(store::add_shadow_model(pool(), std::to_string(i), "", "me", deadline()));
   EXPECT_EQ(rows_of("fraud.model"), store::kRetiredModelsMax + 1);
   EXPECT_TRUE(absl::IsAlreadyExists(store::add_shadow_model(pool(), "0", "{}", "", deadline())));
 }
@@ -488,9 +487,8 @@ TEST_F(FraudAdminTest, OtherInstanceAppliesChangeByPolling) {
 TEST_F(FraudAdminTest, DatabaseOutageKeepsListsAndDelaysAssessments) {
   postgres::Pool own_pool({TestDatabase::shared().conninfo(), 1}, pool().clock());
   instance_.emplace(own_pool);
-  EXPECT_TRUE(
-      call(fraud::kPutListEntry, entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, scored_order()))
-          .ok());
+  EXPECT_OK(call(fraud::kPutListEntry,
+                 entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, scored_order())));
   const std::string order_id = new_order();
   {
     // Every database operation fails while the only connection is taken.
@@ -507,62 +505,58 @@ TEST_F(FraudAdminTest, DatabaseOutageKeepsListsAndDelaysAssessments) {
 
 TEST_F(FraudAdminTest, AnonymisationDeletesRecordsButKeepsBlockWithoutItsNote) {
   const std::string order_id = scored_order();
-  ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({order_id})).ok());
+  ASSERT_OK(call(fraud::kPutLabels, chargebacks({order_id})));
   for (const auto& request : {entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, order_id),
                               entry(fraud::LIST_KIND_ALLOW, fraud::SUBJECT_EMAIL, order_id)})
-    ASSERT_TRUE(call(fraud::kPutListEntry, request).ok());
+    ASSERT_OK(call(fraud::kPutListEntry, request));
   anonymise(order_id);
   EXPECT_EQ(assessment(order_id).ByteSizeLong(), 0u);
   const auto entries = call(fraud::kListEntries, {}).value().entries();
   ASSERT_EQ(entries.size(), 1);
   EXPECT_EQ(entries[0].list(), fraud::LIST_KIND_BLOCK);
   EXPECT_EQ(entries[0].order_id() + entries[0].note(), "");
-  ASSERT_TRUE(instance_->stored.refresh(deadline()).ok());
+  ASSERT_OK(instance_->stored.refresh(deadline()));
   EXPECT_EQ(next_feature("card_frauds_7d"), 0);
 }
 
 TEST_F(FraudAdminTest, QueuedAssessmentOfErasedOrDeletedOrderIsNotStored) {
   anonymise(scored_order());
   sql("DELETE FROM orders.orders WHERE order_id = '" + scored_order() + "'");
-  ASSERT_TRUE(instance_->writer.flush(deadline()).ok());
+  ASSERT_OK(instance_->writer.flush(deadline()));
   EXPECT_EQ(rows_of("fraud.assessment"), 0);
 }
 
 TEST_F(FraudAdminTest, WriterWaitsForUncommittedErasure) {
   scored_order();
   auto lease = pool().acquire(deadline()).value();
-  ASSERT_TRUE(lease
-                  ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0;"
-                        " UPDATE orders.orders SET anonymised_at = now()",
-                        deadline())
-                  .ok());
+  ASSERT_OK(
+      lease->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0;"
+                 " UPDATE orders.orders SET anonymised_at = now()",
+                 deadline()));
   std::atomic<bool> flushed = false;
   std::thread writer([&] {
-    EXPECT_TRUE(instance_->writer.flush(deadline()).ok());
+    EXPECT_OK(instance_->writer.flush(deadline()));
     flushed = true;
   });
   while (!flushed && rows_of("pg_locks WHERE NOT granted AND objid = 1718772085") == 0) {
   }
-  EXPECT_TRUE(lease->run("COMMIT", deadline()).ok());
+  EXPECT_OK(lease->run("COMMIT", deadline()));
   writer.join();
   EXPECT_EQ(rows_of("fraud.assessment"), 0);
 }
 
 TEST_F(FraudAdminTest, RowsAreDeletedWhenTheyExpire) {
   const std::string id = scored_order();
-  ASSERT_TRUE(call(fraud::kPutLabels, chargebacks({id})).ok());
-  ASSERT_TRUE(
-      call(fraud::kPutListEntry, entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, id)).ok());
+  ASSERT_OK(call(fraud::kPutLabels, chargebacks({id})));
+  ASSERT_OK(call(fraud::kPutListEntry, entry(fraud::LIST_KIND_BLOCK, fraud::SUBJECT_CARD, id)));
   const auto deleted_after = [](base::DurationMs age_ms) {
     return store::delete_expired(pool(), now_ms() + age_ms, deadline()).value();
   };
   EXPECT_EQ(deleted_after(0), 0);
-  ASSERT_TRUE(
-      pool()
-          .query({"INSERT INTO orders.retention_clock VALUES (true, now())"}, {}, deadline())
-          .ok());
+  ASSERT_OK(
+      pool().query({"INSERT INTO orders.retention_clock VALUES (true, now())"}, {}, deadline()));
   EXPECT_EQ(deleted_after(2 * store::kRetentionMs), 0) << "the date is implausible";
-  ASSERT_TRUE(pool().query({"DELETE FROM orders.retention_clock"}, {}, deadline()).ok());
+  ASSERT_OK(pool().query({"DELETE FROM orders.retention_clock"}, {}, deadline()));
   EXPECT_EQ(deleted_after(store::kRetentionMs - kHourMs), 1) << "the list entry";
   EXPECT_EQ(deleted_after(store::kRetentionMs + kHourMs), 2) << "the assessment and the label";
 }
@@ -576,7 +570,7 @@ TEST_F(FraudAdminTest, FullQueueDropsOldestAndStoredVectorsReadBackExactly) {
     added.order_id = new_order();
     writer.add(added);
   }
-  ASSERT_TRUE(writer.flush(deadline()).ok());
+  ASSERT_OK(writer.flush(deadline()));
   EXPECT_THAT(metrics.render(), HasSubstr("bookstore_fraud_assessments_dropped_total 1"));
   const auto orders = store::read_orders(pool(), {.until_ms = 4}).value();
   ASSERT_EQ(orders.size(), 2u);
@@ -588,7 +582,7 @@ TEST_F(FraudAdminTest, FullQueueDropsOldestAndStoredVectorsReadBackExactly) {
 
 TEST_F(FraudAdminTest, ShortOrDamagedRowReadsAsZeros) {
   const std::string order_id = scored_order();
-  ASSERT_TRUE(instance_->writer.flush(deadline()).ok());
+  ASSERT_OK(instance_->writer.flush(deadline()));
   sql("UPDATE fraud.assessment SET features = '{NaN,2,NULL,-1,Infinity}', active = '[1]'");
   const auto stored = store::read_assessment(pool(), order_id, deadline()).value();
   EXPECT_EQ(stored->features, (Features{0, 2}));

@@ -8,6 +8,7 @@
 #include "base/status.h"
 #include "fraud_detection/learning/model_file.h"
 #include "tests/fakes/fraud_detection/test_orders.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -54,7 +55,7 @@ TEST(FraudModel, DamagedVectorHasFiniteScore) {
 
 TEST(ModelFile, WrittenModelParsesToEqualModel) {
   const auto model = parse_model(write_model(small_model()));
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   EXPECT_EQ(*model, small_model());
 }
 
@@ -86,7 +87,7 @@ TEST(ModelFile, ErrorNamesFieldOrLine) {
 }
 
 TEST(ModelFile, ByteOrderMarkIsIgnored) {
-  EXPECT_TRUE(parse_model("\xEF\xBB\xBF" + write_model(small_model())).ok());
+  EXPECT_OK(parse_model("\xEF\xBB\xBF" + write_model(small_model())));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "base/random.h"
 #include "fraud_detection/learning/model_file.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::fraud_detection {
 namespace {
@@ -47,9 +48,9 @@ Score score_express(const Model& model, bool express) {
 
 TEST(Training, ModelPredictsTrueFraudRatesAndCanBeStored) {
   const auto trained = train(orders_with_express_fraud(8'000), {});
-  ASSERT_TRUE(trained.ok()) << trained.status();
+  ASSERT_OK(trained);
   const auto model = parse_model(write_model(*trained));
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   EXPECT_NEAR(score_express(*model, true).value, 0.4, 0.08);
   EXPECT_NEAR(score_express(*model, false).value, 0.01, 0.006);
   EXPECT_EQ(score_express(*model, true).contributions.at(0).reason, "express");
@@ -87,7 +88,7 @@ TEST(Training, RefusesFewerThanThirtyOfEitherClass) {
   EXPECT_TRUE(absl::IsFailedPrecondition(train(separable_orders(500, 29), {}).status()));
   EXPECT_TRUE(absl::IsFailedPrecondition(train(separable_orders(29, 500), {}).status()));
   const auto model = train(separable_orders(30, 30), {});
-  ASSERT_TRUE(model.ok()) << model.status();
+  ASSERT_OK(model);
   EXPECT_NEAR(score_express(*model, true).value, 0.9, 0.05) << "seven frauds are not certainty";
 }
 
@@ -110,7 +111,7 @@ TEST(Training, IgnoresListsDuplicateFeaturesAndDamagedValues) {
   const Model model = train(examples, {}).value();
   ASSERT_EQ(model.terms.size(), 1u);
   EXPECT_EQ(feature_name(model.terms[0].feature), "express");
-  EXPECT_TRUE(parse_model(write_model(model)).ok());
+  EXPECT_OK(parse_model(write_model(model)));
 }
 
 TEST(Training, RejectsInvalidOptions) {

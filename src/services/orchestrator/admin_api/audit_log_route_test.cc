@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/fakes/orchestrator/api_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -17,8 +18,8 @@ TEST_F(AuditLogRouteTest, PagesListActionsNewestFirstWithEncodedTargets) {
   EXPECT_EQ(send("DELETE", "/admin/v1/books/dune", bearer_).status, 204);
   EXPECT_EQ(send("DELETE", "/admin/v1/books/a%1B%FF", bearer_).status, 404);
   operators::Access& access = *platform_->backends.operator_access;
-  ASSERT_TRUE(access.start().ok());
-  ASSERT_TRUE(access.synchronize().ok());
+  ASSERT_OK(access.start());
+  ASSERT_OK(access.synchronize());
 
   const json::Value first = audit_page("?limit=1");
   const json::Value& newest = first.at("items").at(0);
@@ -49,8 +50,8 @@ TEST_F(AuditLogRouteTest, ImportNamesItsFileAndCounts) {
   send("POST", "/admin/v1/catalogue/import?currency=EUR&file_name=new%1Bbooks.csv", bearer_,
        "id,title,price\nemma,Emma,8.50\nnot,Priced,x\n");
   operators::Access& access = *platform_->backends.operator_access;
-  ASSERT_TRUE(access.start().ok());
-  ASSERT_TRUE(access.synchronize().ok());
+  ASSERT_OK(access.start());
+  ASSERT_OK(access.synchronize());
   EXPECT_EQ(audit_page("?limit=1").at("items").at(0).at("target"),
             "new books.csv: 1 added, 0 changed, 0 counted, 0 removed, 1 rejected");
 }
@@ -58,8 +59,8 @@ TEST_F(AuditLogRouteTest, ImportNamesItsFileAndCounts) {
 TEST_F(AuditLogRouteTest, CardNumberInPathIsMasked) {
   send("DELETE", "/admin/v1/books/4539%201488%200343%206467", bearer_);
   operators::Access& access = *platform_->backends.operator_access;
-  ASSERT_TRUE(access.start().ok());
-  ASSERT_TRUE(access.synchronize().ok());
+  ASSERT_OK(access.start());
+  ASSERT_OK(access.synchronize());
   EXPECT_EQ(audit_page("?limit=1").at("items").at(0).at("target"), "[card number]");
 }
 

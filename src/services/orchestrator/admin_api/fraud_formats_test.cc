@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/status.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -24,7 +25,7 @@ TEST(LabelFile, SpreadsheetExportIsReadWithItsLineNumbers) {
   const auto file =
       parse_label_file("\xEF\xBB\xBFSource;Amount;Order;Label;Date\r\nRefund;9,50;" + id +
                        ";Fraud;2026-03-14\r\n\r\nreview;;" + id + ";genuine;\r\n");
-  ASSERT_TRUE(file.ok()) << file.status();
+  ASSERT_OK(file);
   ASSERT_THAT(file->lines, ::testing::ElementsAre(2, 4));
   const contracts::fraud::Label& first = file->request.labels(0).label();
   EXPECT_EQ(first.order_id(), id);
@@ -52,7 +53,7 @@ TEST(LabelFile, InvalidFieldIsNamedButNotQuoted) {
 TEST(LabelFile, LabelAfterTheLimitIsRejected) {
   std::string contents = kLabelHeader;
   for (size_t i = 0; i < LabelFile::kLabelsMax; ++i) contents += label_line();
-  EXPECT_TRUE(parse_label_file(contents).ok());
+  EXPECT_OK(parse_label_file(contents));
   EXPECT_THAT(label_file_error(contents + label_line()), ::testing::HasSubstr("line 5002"));
 }
 

@@ -12,6 +12,7 @@
 #include "orchestrator/gateway/request_slots.h"
 #include "tests/fakes/base/fake_clock.h"
 #include "tests/fakes/orchestrator/platform.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -25,7 +26,7 @@ constexpr char kLoopbackClient[] = "127.0.0.1";
 class RequestLimitsTest : public ::testing::Test {
  protected:
   void start() {
-    ASSERT_TRUE(limits_.finalize().ok());
+    ASSERT_OK(limits_.finalize());
     const http::Handler handler = [this](std::shared_ptr<http::Exchange> exchange) {
       if (!hold_) return exchange->respond({.status = 200});
       held_.push_back(std::move(exchange));

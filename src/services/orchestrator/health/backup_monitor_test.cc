@@ -5,6 +5,7 @@
 
 #include "tests/fakes/base/fake_clock.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -21,7 +22,7 @@ class BackupMonitorTest : public ::testing::Test {
   // Returns the state after `statement`.
   std::string run(postgres::Statement statement) {
     const auto result = pool().query(statement, {}, base::Deadline::after(pool().clock(), 20'000));
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
     monitor_->poll();
     return monitor_->assessment().state;
   }

@@ -5,6 +5,7 @@
 
 #include "tests/fakes/executor_client/fake_executor.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -29,15 +30,15 @@ TEST_F(ClusterMonitorTest, MemberWithOtherIdThanDatabaseBecomesForeign) {
   base::SystemRandom random;
   executor_client::Client executor({.members = {member.start(system_clock_)}}, system_clock_,
                                    random);
-  ASSERT_TRUE(execute({"UPDATE executor.cluster SET id = 'ours', phase = 'active'"}).ok());
+  ASSERT_OK(execute({"UPDATE executor.cluster SET id = 'ours', phase = 'active'"}));
   ClusterMonitor(platform_->backends.pool, executor, system_clock_).poll(/*with_orders=*/false);
   EXPECT_TRUE(executor.status({soon()}).at(0).foreign);
-  ASSERT_TRUE(execute({"UPDATE executor.cluster SET id = '', phase = 'none'"}).ok());
+  ASSERT_OK(execute({"UPDATE executor.cluster SET id = '', phase = 'none'"}));
 }
 
 TEST_F(ClusterMonitorTest, GaugeReportsAgeOfAcceptedOrder) {
   project(id_of(checkout(cart())), orders::State::kAccepted);
-  ASSERT_TRUE(execute({"UPDATE orders.orders SET updated_at = now() - interval '700 s'"}).ok());
+  ASSERT_OK(execute({"UPDATE orders.orders SET updated_at = now() - interval '700 s'"}));
   ClusterMonitor monitor(platform_->backends.pool, platform_->backends.executor, system_clock_);
   telemetry::Registry metrics;
   monitor.export_metrics(metrics);

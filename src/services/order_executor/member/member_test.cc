@@ -10,6 +10,7 @@
 #include "tests/fakes/order_executor/fake_participants.h"
 #include "tests/fakes/order_executor/in_memory_cluster_database.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -286,9 +287,8 @@ TEST(Member, OldCopyRecoversFromACrashAtEveryDiskOperationOfItsReplacement) {
 
 TEST(Member, LogWithoutClusterIdIsRefusedByAnEmptyDatabase) {
   MemberCluster cluster(1);
-  ASSERT_TRUE(
-      RaftStorage::bootstrap(*cluster.hosts[1].disk, {.voters = {1}}, OrderStateMachine().encode())
-          .ok());
+  ASSERT_OK(RaftStorage::bootstrap(*cluster.hosts[1].disk, {.voters = {1}},
+                                   OrderStateMachine().encode()));
   cluster.start(1);
   ASSERT_TRUE(cluster.reaches(1, MemberState::kRefused));
   EXPECT_EQ(cluster.database.cluster.phase, Phase::kNone);

@@ -9,6 +9,7 @@
 
 #include "raft/codec.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -44,8 +45,7 @@ class RaftDriverTest : public testing::Test {
     nodes_.clear();
     for (raft::NodeId id = 1; id <= 3; ++id) {
       nodes_.emplace(std::piecewise_construct, std::tuple(id), std::tuple(id));
-      EXPECT_TRUE(
-          RaftStorage::bootstrap(nodes_.at(id).disk, {{1, 2, 3}, {}, {}, {}, false}, "").ok());
+      EXPECT_OK(RaftStorage::bootstrap(nodes_.at(id).disk, {{1, 2, 3}, {}, {}, {}, false}, ""));
       start(id);
     }
   }
@@ -177,7 +177,7 @@ TEST_F(RaftDriverTest, CorruptionOnAllMembersHaltsWithRecoveryInstructions) {
   for (raft::NodeId id = 1; id <= 3; ++id) start(id);
   EXPECT_FALSE(run_until([&] { return leader() != raft::kNoNode; }));
   for (raft::NodeId id = 1; id <= 3; ++id) {
-    EXPECT_TRUE(member(id).health().ok());
+    EXPECT_OK(member(id).health());
     EXPECT_THAT(member(id).abstention_reason(), HasSubstr("cluster force-new"));
     EXPECT_EQ(member(id).propose("two"), raft::StepResult::kProposalDropped);
   }

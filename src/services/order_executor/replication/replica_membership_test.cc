@@ -6,6 +6,7 @@
 
 #include "order_executor/replication/replica.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -18,7 +19,7 @@ class ReplicaClusterTest : public testing::Test {
     const raft::ConfState three{{1, 2, 3}, {}, {}, {}, false};
     for (const raft::NodeId id : three.voters) {
       disks_.push_back(std::make_unique<SimulatedDisk>(id));
-      ASSERT_TRUE(RaftStorage::bootstrap(*disks_.back(), three, OrderStateMachine().encode()).ok());
+      ASSERT_OK(RaftStorage::bootstrap(*disks_.back(), three, OrderStateMachine().encode()));
       Replica::Config config;
       config.driver.raft.id = id;
       config.driver.raft.disable_proposal_forwarding = true;
@@ -125,7 +126,8 @@ TEST_F(ReplicaClusterTest, StepDownCommitsTheSubmitsThatWaitForTheirBatch) {
   submit_order("order-1", [&](const auto& submitted) { result = submitted; });
   leader()->step_down(now_ms_);
   run_until([&] { return result.has_value(); });
-  ASSERT_TRUE(result && result->ok());
+  ASSERT_TRUE(result);
+  ASSERT_OK(*result);
   EXPECT_EQ((*result)->outcome, Replica::Outcome::kAccepted);
 }
 

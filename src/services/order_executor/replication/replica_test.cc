@@ -13,6 +13,7 @@
 #include "order_executor/storage/bootstrap.h"
 #include "tests/fakes/order_executor/fake_participants.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -243,14 +244,14 @@ TEST(Replica, RestartUsesNewTermEvenAfterTornBatch) {
   base::SeededRandom random(1);
   for (const bool corrupt_hard_state : {false, true}) {
     SimulatedDisk disk(1);
-    ASSERT_TRUE(start(disk, random).ok());
+    ASSERT_OK(start(disk, random));
     const uint64_t term = start(disk, random).value()->term();
     EXPECT_EQ(term, 2u);
     const std::string name = segment_name(1);
     disk.flip_bit(name, disk.contents(name).find_last_not_of('\0'));
     if (corrupt_hard_state) disk.flip_bit(newer_hard_state_file(disk), 20);
     const auto restarted = start(disk, random);
-    ASSERT_TRUE(restarted.ok()) << restarted.status();
+    ASSERT_OK(restarted);
     EXPECT_GT((*restarted)->term(), term) << corrupt_hard_state;
   }
 }
@@ -258,13 +259,13 @@ TEST(Replica, RestartUsesNewTermEvenAfterTornBatch) {
 TEST(Replica, StartFailsOnEntryFromNewerVersion) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
-  ASSERT_TRUE(bootstrap_if_empty(disk, small().driver).ok());
+  ASSERT_OK(bootstrap_if_empty(disk, small().driver));
   {
     Wal::Recovered recovered;
     auto wal = Wal::open(
         disk, {}, [](const LogEntry&) {}, recovered);
     const std::string first = encode_entry({kStart, AdvanceTime{}});
-    ASSERT_TRUE((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, "from the future"}}).ok());
+    ASSERT_OK((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, "from the future"}}));
   }
   const auto replica = start(disk, random);
   EXPECT_EQ(replica.status().code(), absl::StatusCode::kDataLoss);
@@ -274,7 +275,7 @@ TEST(Replica, StartFailsOnEntryFromNewerVersion) {
 TEST(Replica, UnreadableFormatErrorNamesRequiredVersion) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
-  ASSERT_TRUE(bootstrap_if_empty(disk, small().driver).ok());
+  ASSERT_OK(bootstrap_if_empty(disk, small().driver));
   {
     Wal::Recovered recovered;
     auto wal = Wal::open(
@@ -282,7 +283,7 @@ TEST(Replica, UnreadableFormatErrorNamesRequiredVersion) {
     const std::string first = encode_entry({kStart, AdvanceTime{}});
     // The format upgrade entry itself uses the old format and is therefore readable.
     const std::string raise = encode_entry({kStart, RaiseFormat{kFormat + 1, "9.1 (abc)"}});
-    ASSERT_TRUE((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, raise}, {1, 3, "new"}}).ok());
+    ASSERT_OK((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, raise}, {1, 3, "new"}}));
   }
   const auto replica = start(disk, random);
   EXPECT_EQ(replica.status().code(), absl::StatusCode::kFailedPrecondition);

@@ -3,6 +3,7 @@
 
 #include "order_executor/replication/raft_driver.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -24,12 +25,12 @@ class Counter final : public StateMachine {
 class SingleNodeTest : public testing::Test {
  protected:
   void SetUp() override {
-    ASSERT_TRUE(RaftStorage::bootstrap(disk_, {{1}, {}, {}, {}, false}, "0").ok());
+    ASSERT_OK(RaftStorage::bootstrap(disk_, {{1}, {}, {}, {}, false}, "0"));
     RaftDriver::Config config;
     config.raft.id = 1;
     std::vector<std::string> notes;
     auto started = RaftDriver::start(disk_, config, state_machine_, random_, notes);
-    ASSERT_TRUE(started.ok()) << started.status();
+    ASSERT_OK(started);
     driver_ = std::move(*started);
     tick(3 * config.raft.election_ticks);
     ASSERT_EQ(driver_->node().core().role(), raft::Role::kLeader);

@@ -5,6 +5,7 @@
 
 #include "order_executor/storage/snapshot_store.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -78,16 +79,16 @@ TEST(DivergedState, DiscardSurvivesPowerLoss) {
   for (uint64_t crash_at = 0;; ++crash_at) {
     SimulatedDisk disk(crash_at);
     for (const uint64_t index : {10, 20}) {
-      ASSERT_TRUE(SnapshotStore(disk).save({index, 1, "state"}).ok());
+      ASSERT_OK(SnapshotStore(disk).save({index, 1, "state"}));
     }
     ASSERT_TRUE(discard_diverged_state(disk).value().empty())
         << "the state is not marked as diverged yet";
-    ASSERT_TRUE(mark_state_diverged(disk, "why").ok());
+    ASSERT_OK(mark_state_diverged(disk, "why"));
     disk.crash_after(crash_at);
     (void)discard_diverged_state(disk);
     const bool died = disk.crashed();
     disk.power_loss();
-    ASSERT_TRUE(discard_diverged_state(disk).ok());
+    ASSERT_OK(discard_diverged_state(disk));
     EXPECT_TRUE(SnapshotStore(disk).indexes()->empty()) << "crash at " << crash_at;
     EXPECT_EQ(discard_diverged_state(disk).value(), "");
     if (!died) break;

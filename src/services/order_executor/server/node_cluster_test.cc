@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "order_executor/transport/peer_message.h"
 #include "tests/fakes/order_executor/node_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -170,7 +171,7 @@ class NodeClusterTest : public testing::Test {
     config.replica.driver.raft.disable_proposal_forwarding = true;
     config.replica.driver.log.segment_size = 1 << 16;
     if (id == 1) {
-      ASSERT_TRUE(bootstrap_if_empty(*member.disk, config.replica.driver).ok());
+      ASSERT_OK(bootstrap_if_empty(*member.disk, config.replica.driver));
     }
     member.node = std::make_unique<Node>(
         config, std::make_unique<StallingDisk>(member.disk, member.gate), participants_, clock_);
@@ -179,7 +180,7 @@ class NodeClusterTest : public testing::Test {
     const auto started =
         node->start([this, node](const auto& transitions) { project(*node, transitions); },
                     [this, id](const std::string& reason) { on_fatal(id, reason); }, notes);
-    ASSERT_TRUE(started.ok()) << started;
+    ASSERT_OK(started);
     node->on_database({clock_.wall_ms(), clock_.wall_ms()});
     network_.attach(id, node);
   }
@@ -346,7 +347,7 @@ TEST_F(NodeClusterTest, StoppingLeaderCompletesRequestsAndTransfersLeadership) {
                               [&response](const auto& result) { response.set_value(result); });
   members_.at(1).node->stop();
   const auto last = response.get_future().get();
-  ASSERT_TRUE(last.ok()) << last.status();
+  ASSERT_OK(last);
   EXPECT_EQ(last->outcome, Node::Outcome::kAccepted);
   EXPECT_TRUE(eventually([&] { return leader() == 2 || leader() == 3; }));
 }

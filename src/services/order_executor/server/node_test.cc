@@ -1,5 +1,6 @@
 // Tests a single Node through the interface that the gRPC service uses.
 #include "tests/fakes/order_executor/node_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -7,7 +8,7 @@ namespace {
 TEST_F(NodeTest, AcceptedOrderRunsToCompletion) {
   start();
   const auto submitted = submit(order("a"));
-  ASSERT_TRUE(submitted.ok());
+  ASSERT_OK(submitted);
   EXPECT_EQ(submitted->outcome, Node::Outcome::kAccepted);
   EXPECT_EQ(submitted->summary.state, State::kAccepted);
   EXPECT_TRUE(wait_for_state("a", State::kCompleted));
@@ -42,15 +43,15 @@ TEST_F(NodeTest, VectorClocksOfOrderFormOneHistory) {
 TEST_F(NodeTest, AbortCancelsWaitingOrderAndRejectsFinishedOrder) {
   using Outcome = Node::AdminResult::Outcome;
   start();
-  ASSERT_TRUE(submit(order("done")).ok());
+  ASSERT_OK(submit(order("done")));
   ASSERT_TRUE(wait_for_state("done", State::kCompleted));
   EXPECT_EQ(abort("done").rejection.code, "finished");
   EXPECT_EQ(abort("missing").outcome, Outcome::kUnknownOrder);
   participants_.set_unavailable(true);
   // The first order is dispatched as a probe; the second waits until the participants recover.
-  ASSERT_TRUE(submit(order("first")).ok());
+  ASSERT_OK(submit(order("first")));
   ASSERT_TRUE(wait_for_state("first", State::kExecuting));
-  ASSERT_TRUE(submit(order("second")).ok());
+  ASSERT_OK(submit(order("second")));
   const auto canceled = abort("second");
   EXPECT_EQ(canceled.outcome, Outcome::kDone);
   EXPECT_EQ(canceled.summary.state, State::kCanceled);
@@ -71,7 +72,7 @@ TEST_F(NodeTest, RetryResumesOrderThatNeedsAttention) {
   using Outcome = Node::AdminResult::Outcome;
   participants_.set_protocol_violation(true);
   start();
-  ASSERT_TRUE(submit(order("a")).ok());
+  ASSERT_OK(submit(order("a")));
   ASSERT_TRUE(wait_for_state("a", State::kNeedsAttention));
   participants_.set_protocol_violation(false);
   auto described = std::make_shared<std::promise<std::optional<OrderDetail>>>();
@@ -88,7 +89,7 @@ TEST_F(NodeTest, TakesSnapshotsAndRestartsFromThem) {
   std::atomic<uint64_t> reported = 0;
   config_.replica.driver.snapshot_every = 20;
   config_.on_snapshot = [&](const Node::SnapshotReport& report) {
-    EXPECT_TRUE(report.status.ok()) << report.status;
+    EXPECT_OK(report.status);
     EXPECT_GT(report.bytes, 0u);
     ++reported;
   };

@@ -10,6 +10,7 @@
 #include "rpc/client.h"
 #include "tests/fakes/order_executor/bootstrapped_disk.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -26,11 +27,11 @@ class ServiceTest : public testing::Test {
  protected:
   void SetUp() override {
     std::vector<std::string> notes;
-    ASSERT_TRUE(node_.start([](const auto&) {}, [](const auto&) {}, notes).ok());
+    ASSERT_OK(node_.start([](const auto&) {}, [](const auto&) {}, notes));
     node_.on_database({clock_.wall_ms(), clock_.wall_ms()});
     add_service(server_, node_, guarded_);
     const auto port = server_.start();
-    ASSERT_TRUE(port.ok()) << port.status();
+    ASSERT_OK(port);
     client_ = std::make_unique<rpc::Client>(
         rpc::Client::Config{.peer = "executor",
                             .addresses = {"127.0.0.1:" + std::to_string(*port)}},
@@ -75,7 +76,7 @@ class ServiceTest : public testing::Test {
 TEST_F(ServiceTest, SubmitIsIdempotentAndOrderIsReadable) {
   const auto submit = request();
   const auto first = client_->call_and_wait(wire::kSubmit, submit, within(10'000));
-  ASSERT_TRUE(first.ok()) << first.status();
+  ASSERT_OK(first);
   EXPECT_EQ(first->outcome(), wire::SUBMIT_OUTCOME_ACCEPTED);
   EXPECT_EQ(first->state(), wire::ORDER_STATE_ACCEPTED);
   EXPECT_TRUE(causality::VectorClock::decode(first->clock()).has_value());
@@ -97,7 +98,7 @@ TEST_F(ServiceTest, SubmitMergesCallersVectorClock) {
   auto options = within(10'000);
   options.order = {submit.order_id(), {1, 0}, recorder};
   const auto reply = client_->call_and_wait(wire::kSubmit, submit, options);
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   const auto clock = causality::VectorClock::decode(reply->clock());
   ASSERT_TRUE(clock.has_value());
   EXPECT_EQ(clock->at("orchestrator-1"), 1u);  // send Submit
@@ -135,11 +136,11 @@ TEST_F(ServiceTest, InvalidSubmitIsRejectedBeforeLogAppend) {
 
 TEST_F(ServiceTest, OperatorDescribesAndAbortsOrderOnce) {
   const auto submit = request();
-  ASSERT_TRUE(client_->call_and_wait(wire::kSubmit, submit, within(10'000)).ok());
+  ASSERT_OK(client_->call_and_wait(wire::kSubmit, submit, within(10'000)));
   wire::GetOrderRequest get;
   get.set_order_id(submit.order_id());
   auto shown = client_->call_and_wait(wire::kDescribeOrder, get, within(10'000));
-  ASSERT_TRUE(shown.ok()) << shown.status();
+  ASSERT_OK(shown);
   EXPECT_TRUE(shown->leader());
   EXPECT_EQ(shown->decision(), wire::ORDER_DECISION_NONE);
   EXPECT_EQ(shown->amount().minor(), 2'599);
@@ -161,11 +162,11 @@ TEST_F(ServiceTest, OperatorDescribesAndAbortsOrderOnce) {
 
 TEST_F(ServiceTest, CustomerCancelsWaitingOrder) {
   const auto submit = request();
-  ASSERT_TRUE(client_->call_and_wait(wire::kSubmit, submit, within(10'000)).ok());
+  ASSERT_OK(client_->call_and_wait(wire::kSubmit, submit, within(10'000)));
   wire::AdminRequest cancel;
   cancel.set_order_id(submit.order_id());
   const auto reply = client_->call_and_wait(wire::kCancelOrder, cancel, within(10'000));
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   // The order may have started executing before the call arrived.
   if (reply->outcome() == wire::ADMIN_OUTCOME_DONE) {
     EXPECT_EQ(reply->state(), wire::ORDER_STATE_CANCELED);
@@ -177,7 +178,7 @@ TEST_F(ServiceTest, CustomerCancelsWaitingOrder) {
 
 TEST_F(ServiceTest, StatusReportsReadyLeader) {
   auto status = client_->call_and_wait(wire::kStatus, {}, within(10'000));
-  ASSERT_TRUE(status.ok());
+  ASSERT_OK(status);
   EXPECT_TRUE(status->leader());
   EXPECT_EQ(status->term(), 1u);
   EXPECT_EQ(status->not_ready_reason(), "");
@@ -190,10 +191,10 @@ TEST_F(ServiceTest, RepliesCarryReplicatedTime) {
   absl::StatusOr<wire::StatusReply> known;
   do {
     known = client_->call_and_wait(wire::kStatus, {}, soon);
-    ASSERT_TRUE(known.ok()) << known.status();
+    ASSERT_OK(known);
   } while (known->time_ms() == 0);
   const auto submitted = client_->call_and_wait(wire::kSubmit, request(), within(10'000));
-  ASSERT_TRUE(submitted.ok()) << submitted.status();
+  ASSERT_OK(submitted);
   wire::GetOrderRequest get;
   get.set_order_id("missing");
   const auto got = client_->call_and_wait(wire::kGetOrder, get, within(10'000));

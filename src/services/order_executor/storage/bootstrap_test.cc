@@ -7,6 +7,7 @@
 #include "base/status.h"
 #include "order_executor/replication/replica.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -31,16 +32,14 @@ void expect_unsupported_format(Disk& disk) {
 
 TEST(Bootstrap, LogEntriesWithoutSnapshotOrHardStateAreRejected) {
   SimulatedDisk disk(1);
-  ASSERT_TRUE(
-      open_bare_log(disk)->append(std::nullopt, {{1, 1, encode_entry({1, AdvanceTime{}})}}).ok());
+  ASSERT_OK(open_bare_log(disk)->append(std::nullopt, {{1, 1, encode_entry({1, AdvanceTime{}})}}));
   expect_unsupported_format(disk);
 }
 
 TEST(Bootstrap, SnapshotOfAnotherVersionIsRejected) {
   SimulatedDisk disk(1);
-  ASSERT_TRUE(SnapshotStore(disk)
-                  .save({.index = 9, .term = 1, .state = "x", .version = Snapshot::kVersion - 1})
-                  .ok());
+  ASSERT_OK(SnapshotStore(disk).save(
+      {.index = 9, .term = 1, .state = "x", .version = Snapshot::kVersion - 1}));
   expect_unsupported_format(disk);
 }
 
@@ -49,19 +48,18 @@ TEST(Bootstrap, LogWithoutEntriesIsBootstrapped) {
   open_bare_log(disk);
   Replica::Config config;
   config.driver.log.segment_size = 4'096;
-  ASSERT_TRUE(bootstrap_if_empty(disk, config.driver).ok());
+  ASSERT_OK(bootstrap_if_empty(disk, config.driver));
   base::SeededRandom random(1);
   std::vector<std::string> notes;
   const auto replica = Replica::start(disk, config, random, 0, notes);
-  ASSERT_TRUE(replica.ok()) << replica.status();
+  ASSERT_OK(replica);
   EXPECT_TRUE((*replica)->leading());
 }
 
 TEST(Bootstrap, LeaderDurablyRaisesOlderFormat) {
   SimulatedDisk disk(1);
-  ASSERT_TRUE(
-      RaftStorage::bootstrap(disk, {.voters = {1}}, OrderStateMachine(kOldestFormat).encode())
-          .ok());
+  ASSERT_OK(
+      RaftStorage::bootstrap(disk, {.voters = {1}}, OrderStateMachine(kOldestFormat).encode()));
   Replica::Config config;
   config.driver.log.segment_size = 4'096;
   base::SeededRandom random(1);

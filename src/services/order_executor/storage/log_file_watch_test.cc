@@ -4,6 +4,7 @@
 
 #include "order_executor/storage/wal_format.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -12,10 +13,10 @@ class LogFileWatchTest : public testing::Test {
  protected:
   void SetUp() override {
     add_segment(1, 4'096);
-    ASSERT_TRUE(watch_.check(disk_).ok());
+    ASSERT_OK(watch_.check(disk_));
   }
   void add_segment(uint64_t number, uint64_t size_bytes) {
-    ASSERT_TRUE(disk_.create(segment_name(number)).value()->preallocate(size_bytes).ok());
+    ASSERT_OK(disk_.create(segment_name(number)).value()->preallocate(size_bytes));
   }
 
   SimulatedDisk disk_{1};
@@ -24,17 +25,17 @@ class LogFileWatchTest : public testing::Test {
 
 TEST_F(LogFileWatchTest, SmallerSuccessorAndCompactionAreNoLoss) {
   add_segment(2, 1'024);
-  ASSERT_TRUE(disk_.remove(segment_name(1)).ok());
-  EXPECT_TRUE(watch_.check(disk_).ok());
+  ASSERT_OK(disk_.remove(segment_name(1)));
+  EXPECT_OK(watch_.check(disk_));
 }
 
 TEST_F(LogFileWatchTest, DeletedSegmentIsDataLoss) {
-  ASSERT_TRUE(disk_.remove(segment_name(1)).ok());
+  ASSERT_OK(disk_.remove(segment_name(1)));
   EXPECT_TRUE(absl::IsDataLoss(watch_.check(disk_)));
 }
 
 TEST_F(LogFileWatchTest, TruncatedSegmentIsDataLoss) {
-  ASSERT_TRUE(disk_.open(segment_name(1)).value()->truncate(4'095).ok());
+  ASSERT_OK(disk_.open(segment_name(1)).value()->truncate(4'095));
   EXPECT_TRUE(absl::IsDataLoss(watch_.check(disk_)));
 }
 

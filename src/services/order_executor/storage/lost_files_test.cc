@@ -8,6 +8,7 @@
 #include "order_executor/storage/raft_storage.h"
 #include "raft/codec.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -25,7 +26,7 @@ class LostFiles : public testing::TestWithParam<int> {
     disk_ = std::make_unique<SimulatedDisk>(seed);
     raft::ConfState config;
     for (int id = 1; id <= GetParam(); ++id) config.voters.push_back(id);
-    ASSERT_TRUE(RaftStorage::bootstrap(*disk_, config, "state").ok());
+    ASSERT_OK(RaftStorage::bootstrap(*disk_, config, "state"));
   }
   absl::Status open(uint64_t segment_size = 1'024) {
     notes_.clear();
@@ -46,25 +47,27 @@ class LostFiles : public testing::TestWithParam<int> {
   }
   void fill(uint64_t segment_size = 1'024, raft::Index to = kLast) {
     bootstrap();
-    ASSERT_TRUE(open(segment_size).ok());
-    while (last() < to) ASSERT_TRUE(append().ok());
+    ASSERT_OK(open(segment_size));
+    while (last() < to) ASSERT_OK(append());
   }
   void truncate(const std::string& name, size_t size) {
     const auto file = disk_->open(name).value();
-    ASSERT_TRUE(file->truncate(size).ok() && file->sync().ok());
+    ASSERT_OK(file->truncate(size));
+    ASSERT_OK(file->sync());
   }
   size_t data_size(const std::string& name) {
     return disk_->contents(name).find_last_not_of('\0') + 1;
   }
   void remove_hard_state() {
-    ASSERT_TRUE(disk_->remove("hard-state-0.bin").ok() && disk_->remove("hard-state-1.bin").ok());
+    ASSERT_OK(disk_->remove("hard-state-0.bin"));
+    ASSERT_OK(disk_->remove("hard-state-1.bin"));
   }
   // Rewrites the hard state as it is before the newest segment has been recorded.
   void forget_newest_segment() {
     const auto store = HardStateStore::open(*disk_).value();
     HardStateStore::StoredState stored = store->stored();
     stored.newest_segment = {};
-    ASSERT_TRUE(store->save(stored).ok());
+    ASSERT_OK(store->save(stored));
   }
 
   void expect_refusal() {
@@ -83,7 +86,7 @@ class LostFiles : public testing::TestWithParam<int> {
     ASSERT_EQ(open(), absl::OkStatus());
     EXPECT_THAT(notes_, testing::Contains(HasSubstr("may be lost")));
     EXPECT_THAT(notes_, testing::Each(testing::Not(HasSubstr("never acknowledged"))));
-    ASSERT_TRUE(append().ok());
+    ASSERT_OK(append());
     const raft::Index appended = last();
     disk_->power_loss();
     ASSERT_EQ(open(), absl::OkStatus());
@@ -131,7 +134,7 @@ TEST_P(LostFiles, AnySetOfMissingSegmentsIsALoss) {
 TEST_P(LostFiles, MissingOnlySegmentIsALossEvenIfItWasNotRecorded) {
   fill(1'024, 2);
   forget_newest_segment();
-  ASSERT_TRUE(disk_->remove(segment_name(1)).ok());
+  ASSERT_OK(disk_->remove(segment_name(1)));
   expect_loss();
 }
 
@@ -189,7 +192,7 @@ TEST_P(LostFiles, MissingHardStateWithADamagedLogIsRefused) {
 TEST_P(LostFiles, LaterSnapshotWithoutOtherFilesIsRefused) {
   bootstrap();
   const raft::Snapshot snapshot{{2, 50}, {.voters = {1, 2, 3}}, raft::Payload("state")};
-  ASSERT_TRUE(SnapshotStore(*disk_).save({50, 2, raft::encode(snapshot)}).ok());
+  ASSERT_OK(SnapshotStore(*disk_).save({50, 2, raft::encode(snapshot)}));
   expect_refusal();
 }
 
@@ -200,7 +203,7 @@ TEST_P(LostFiles, SnapshotWithValidChecksumAndImpossibleContentsIsRefused) {
         raft::Snapshot{{1, 1}, {.voters = {1}, .learners = {1}}}}) {
     disk_ = std::make_unique<SimulatedDisk>(1);
     const raft::EntryId id = snapshot.last_included;
-    ASSERT_TRUE(SnapshotStore(*disk_).save({id.index, id.term, raft::encode(snapshot)}).ok());
+    ASSERT_OK(SnapshotStore(*disk_).save({id.index, id.term, raft::encode(snapshot)}));
     expect_refusal();
   }
 }
@@ -209,7 +212,7 @@ TEST_P(LostFiles, ChangedSegmentSizeIsNoLossAndHidesNone) {
   for (const uint64_t before : {512, 4'096}) {
     fill(before);
     expect_intact(kLast);
-    while (last() < 2 * kLast) ASSERT_TRUE(append().ok());
+    while (last() < 2 * kLast) ASSERT_OK(append());
     const SegmentExtent newest = log_->wal().newest();
     expect_intact(2 * kLast, before);
     truncate(segment_name(newest.number), newest.size - 1);
@@ -250,10 +253,10 @@ TEST_P(LostFiles, LossIsStillDetectedAfterACrashDuringRecovery) {
 
 TEST_P(LostFiles, NewLearnerOpensWithoutNotesAndKeepsOtherFiles) {
   disk_ = std::make_unique<SimulatedDisk>(1);
-  ASSERT_TRUE(HardStateStore::open(*disk_).value()->save({.term = 7, .lost_after = 0}).ok());
+  ASSERT_OK(HardStateStore::open(*disk_).value()->save({.term = 7, .lost_after = 0}));
   const std::vector<std::string> others = {"identity.tmp", "replaced-wal-1.log.cut-52",
                                            "replaced-a.tmp", "replaced-" + segment_name(9)};
-  for (const std::string& name : others) ASSERT_TRUE(disk_->create(name).ok());
+  for (const std::string& name : others) ASSERT_OK(disk_->create(name));
   ASSERT_EQ(open(), absl::OkStatus());
   EXPECT_THAT(notes_, testing::IsEmpty());
   EXPECT_EQ(log_->lost_after(), 0u);

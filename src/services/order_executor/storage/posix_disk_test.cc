@@ -10,6 +10,7 @@
 #include "base/random.h"
 #include "order_executor/replication/replica.h"
 #include "order_executor/storage/bootstrap.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -23,7 +24,7 @@ class PosixDiskTest : public testing::Test {
   ~PosixDiskTest() override { std::filesystem::remove_all(folder_); }
   std::unique_ptr<PosixDisk> open() {
     auto disk = PosixDisk::open_directory(folder_ + "/log");
-    EXPECT_TRUE(disk.ok()) << disk.status();
+    EXPECT_OK(disk);
     return std::move(*disk);
   }
 
@@ -34,28 +35,28 @@ TEST_F(PosixDiskTest, FileOperationsRoundTrip) {
   auto disk = open();
   {
     auto file = disk->create("a.tmp");
-    ASSERT_TRUE((*file)->preallocate(1'000).ok());
-    ASSERT_TRUE((*file)->write(10, "hello").ok());
-    ASSERT_TRUE((*file)->sync().ok());
-    ASSERT_TRUE(disk->rename("a.tmp", "a").ok());
-    ASSERT_TRUE(disk->sync_directory().ok());
+    ASSERT_OK((*file)->preallocate(1'000));
+    ASSERT_OK((*file)->write(10, "hello"));
+    ASSERT_OK((*file)->sync());
+    ASSERT_OK(disk->rename("a.tmp", "a"));
+    ASSERT_OK(disk->sync_directory());
   }
   auto file = disk->open("a");
   EXPECT_EQ(*(*file)->size(), 1'000u);
   EXPECT_EQ(*(*file)->read(10, 5), "hello");
   EXPECT_EQ(*(*file)->read(15, 3), std::string(3, '\0'));
   EXPECT_EQ((*file)->read(998, 10)->size(), 2u);
-  ASSERT_TRUE((*file)->truncate(12).ok());
+  ASSERT_OK((*file)->truncate(12));
   EXPECT_EQ(*(*file)->read(0, 100), std::string(10, '\0') + "he");
   EXPECT_EQ(*disk->list(), std::vector<std::string>{"a"});
-  ASSERT_TRUE(disk->remove("a").ok());
+  ASSERT_OK(disk->remove("a"));
   EXPECT_TRUE(disk->list()->empty());
   EXPECT_EQ(disk->open("a").status().code(), absl::StatusCode::kNotFound);
 }
 
 TEST_F(PosixDiskTest, FilesAreAccessibleOnlyToOwner) {
   auto disk = open();
-  ASSERT_TRUE(disk->create("a").ok());
+  ASSERT_OK(disk->create("a"));
   struct stat status {};
   ASSERT_EQ(::stat((folder_ + "/log").c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0700u);
@@ -68,7 +69,7 @@ TEST_F(PosixDiskTest, LockedDirectoryCannotBeOpenedAgain) {
   const auto second = PosixDisk::open_directory(folder_ + "/log");
   EXPECT_EQ(second.status().code(), absl::StatusCode::kFailedPrecondition);
   disk.reset();
-  EXPECT_TRUE(PosixDisk::open_directory(folder_ + "/log").ok());
+  EXPECT_OK(PosixDisk::open_directory(folder_ + "/log"));
 }
 
 TEST_F(PosixDiskTest, MissingParentReturnsNotFound) {
@@ -85,9 +86,9 @@ TEST_F(PosixDiskTest, LogRollsSegmentsAndRecoversAfterRestart) {
   uint64_t orders = 0, accepted = 0, term = 0;
   for (int run = 1; run <= 3; ++run) {
     auto disk = open();
-    ASSERT_TRUE(bootstrap_if_empty(*disk, config.driver).ok());
+    ASSERT_OK(bootstrap_if_empty(*disk, config.driver));
     auto replica = Replica::start(*disk, config, random, 0, notes);
-    ASSERT_TRUE(replica.ok()) << replica.status();
+    ASSERT_OK(replica);
     EXPECT_GT((*replica)->term(), term);
     term = (*replica)->term();
     for (uint64_t order = 0; order < orders; ++order)

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -19,7 +20,7 @@ absl::StatusOr<std::unique_ptr<RaftStorage>> open_log(Disk& disk,
 }
 
 void bootstrap_three_members(Disk& disk) {
-  ASSERT_TRUE(RaftStorage::bootstrap(disk, kThree, "nothing yet").ok());
+  ASSERT_OK(RaftStorage::bootstrap(disk, kThree, "nothing yet"));
 }
 
 RaftStorage::Write entries(raft::Index from, raft::Index to, raft::Term term,
@@ -36,7 +37,7 @@ RaftStorage::Write entries(raft::Index from, raft::Index to, raft::Term term,
 }
 
 void write(RaftStorage& log, const RaftStorage::Write& request) {
-  ASSERT_TRUE(log.write(request).ok());
+  ASSERT_OK(log.write(request));
   log.written(request);
 }
 
@@ -48,14 +49,14 @@ TEST(RaftStorage, InitialMemberStartsWithBootstrapSnapshotAndJoinerStartsEmpty) 
   SimulatedDisk disk(1);
   bootstrap_three_members(disk);
   const auto initial_member = open_log(disk);
-  ASSERT_TRUE(initial_member.ok()) << initial_member.status();
+  ASSERT_OK(initial_member);
   EXPECT_EQ(last_index(**initial_member), 1u);
   EXPECT_EQ((*initial_member)->storage().initial_state().config, kThree);
   EXPECT_FALSE(RaftStorage::bootstrap(disk, kThree, "").ok())
       << "the directory is already bootstrapped";
   SimulatedDisk empty(2);
   const auto joiner = open_log(empty);
-  ASSERT_TRUE(joiner.ok());
+  ASSERT_OK(joiner);
   EXPECT_EQ(last_index(**joiner), 0u);
 }
 
@@ -69,7 +70,7 @@ TEST(RaftStorage, OverwritingEntriesSurvivePowerLoss) {
   }
   disk.power_loss();
   const auto log = open_log(disk);
-  ASSERT_TRUE(log.ok()) << log.status();
+  ASSERT_OK(log);
   EXPECT_EQ(last_index(**log), 6u);
   EXPECT_EQ((*log)->storage().term(4), 2u);
   EXPECT_EQ((*log)->storage().term(5), 3u);
@@ -94,7 +95,7 @@ TEST(RaftStorage, LeaderSnapshotReplacesLog) {
   }
   disk.power_loss();
   const auto log = open_log(disk);
-  ASSERT_TRUE(log.ok()) << log.status();
+  ASSERT_OK(log);
   EXPECT_EQ((*log)->newest_snapshot()->last_included, (raft::EntryId{4, 50}));
   EXPECT_EQ((*log)->newest_snapshot()->data.bytes(), "state");
   EXPECT_EQ((*log)->storage().first_index(), 51u);
@@ -128,7 +129,7 @@ TEST(RaftStorage, CorruptionAtAnyOffsetIsRecordedAndTermIsPreserved) {
     EXPECT_FALSE(notes.empty());
     // The loss must still be recorded after a second start, although the log is now valid.
     const auto again = open_log(disk);
-    ASSERT_TRUE(again.ok());
+    ASSERT_OK(again);
     EXPECT_EQ((*again)->lost_after(), (*log)->lost_after());
   }
   EXPECT_GT(lost, 100u);
@@ -175,7 +176,7 @@ TEST(RaftStorage, UncommittedEntriesBeforeCorruptionCountAsLost) {
   disk.power_loss();
   disk.flip_bit(segment_name(1), end + kBatchHeaderSize + 20);
   const auto log = open_log(disk);
-  ASSERT_TRUE(log.ok()) << log.status();
+  ASSERT_OK(log);
   EXPECT_EQ(last_index(**log), 9u);
   EXPECT_EQ((*log)->lost_after(), 4u);
 }
@@ -191,13 +192,13 @@ TEST(RaftStorage, PossiblyStaleEntriesAfterSnapshotAreDiscarded) {
     write(**log, entries(2, 9, 2, 4));
     end = disk.contents(segment_name(1)).find_last_not_of('\0') + 1;
     write(**log, entries(5, 6, 3, 4));
-    ASSERT_TRUE((*log)->save({{3, 6}, kThree, raft::Payload("state")}).ok());
+    ASSERT_OK((*log)->save({{3, 6}, kThree, raft::Payload("state")}));
   }
   disk.power_loss();
   disk.flip_bit(segment_name(1), end + kBatchHeaderSize + 20);
   for (int start = 0; start < 2; ++start) {
     const auto log = open_log(disk);
-    ASSERT_TRUE(log.ok()) << log.status();
+    ASSERT_OK(log);
     EXPECT_EQ((*log)->lost_after(), 6u);
     EXPECT_EQ(last_index(**log), 6u);
     EXPECT_EQ((*log)->storage().term(6), 3u);
@@ -231,7 +232,7 @@ TEST(RaftStorage, RecoversFromOneCorruptHardStateFile) {
     disk.power_loss();
     disk.flip_bit(name, 30);
     const auto log = open_log(disk);
-    ASSERT_TRUE(log.ok()) << log.status();
+    ASSERT_OK(log);
     EXPECT_EQ((*log)->storage().initial_state().hard_state.term, 7u);
   }
 }

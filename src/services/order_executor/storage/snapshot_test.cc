@@ -11,6 +11,7 @@
 #include "order_executor/state_machine/order_state_machine.h"
 #include "order_executor/storage/bootstrap.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -228,7 +229,7 @@ std::vector<std::string> names(SimulatedDisk& disk, std::string_view what) {
 TEST(Snapshot, LogIsCompactedAndRestartRestoresState) {
   SimulatedDisk disk(1);
   SingleNode node(disk);
-  ASSERT_TRUE(node.start().ok());
+  ASSERT_OK(node.start());
   node.check_start();
   Entries entries(1);
   for (int i = 0; i < 200; ++i) ASSERT_TRUE(node.commit(entries));
@@ -237,7 +238,7 @@ TEST(Snapshot, LogIsCompactedAndRestartRestoresState) {
   EXPECT_LT(names(disk, "wal-").size(), 6u);
   EXPECT_EQ(names(disk, "snapshot-").size(), 2u);
   disk.power_loss();
-  ASSERT_TRUE(node.start().ok());
+  ASSERT_OK(node.start());
   node.check_start();
   EXPECT_TRUE(node.notes().empty());
   EXPECT_EQ(node.term(), 2u) << "the term must survive the removal of old segments";
@@ -287,7 +288,7 @@ TEST(Snapshot, PowerLossAtAnyPointLosesNoAcknowledgedEntry) {
 class DamagedSnapshot : public testing::Test {
  protected:
   void SetUp() override {
-    ASSERT_TRUE(node_.start().ok());
+    ASSERT_OK(node_.start());
     node_.check_start();
     Entries entries(7);
     for (int i = 0; i < 60; ++i) ASSERT_TRUE(node_.commit(entries));
@@ -307,7 +308,7 @@ class DamagedSnapshot : public testing::Test {
 TEST_F(DamagedSnapshot, RecoversFromPreviousSnapshotAndLog) {
   base::SeededRandom random(1);
   damage(files_[1], random);
-  ASSERT_TRUE(node_.start().ok());
+  ASSERT_OK(node_.start());
   node_.check_start();
   ASSERT_EQ(node_.notes().size(), 1u);
   EXPECT_NE(node_.notes()[0].find(files_[1]), std::string::npos);
@@ -316,7 +317,7 @@ TEST_F(DamagedSnapshot, RecoversFromPreviousSnapshotAndLog) {
   Entries entries(8);
   for (int i = 0; i < 60; ++i) ASSERT_TRUE(node_.commit(entries));
   disk_.power_loss();
-  ASSERT_TRUE(node_.start().ok());
+  ASSERT_OK(node_.start());
   node_.check_start();
   EXPECT_TRUE(node_.notes().empty());
 }
@@ -339,14 +340,14 @@ TEST_F(DamagedSnapshot, StartFailsWithoutChangingFilesIfAllSnapshotsAreCorrupt) 
 }
 
 TEST_F(DamagedSnapshot, StartFailsIfLogDoesNotReachOlderSnapshot) {
-  ASSERT_TRUE(disk_.remove(names(disk_, "wal-")[0]).ok());
+  ASSERT_OK(disk_.remove(names(disk_, "wal-")[0]));
   base::SeededRandom random(3);
   damage(files_[1], random);
   EXPECT_EQ(node_.start().code(), absl::StatusCode::kDataLoss);
 }
 
 TEST_F(DamagedSnapshot, StartFailsIfLogIsMissing) {
-  for (const std::string& name : names(disk_, "wal-")) ASSERT_TRUE(disk_.remove(name).ok());
+  for (const std::string& name : names(disk_, "wal-")) ASSERT_OK(disk_.remove(name));
   EXPECT_EQ(node_.start().code(), absl::StatusCode::kDataLoss);
 }
 
@@ -357,7 +358,7 @@ TEST(Snapshot, FailedSaveLeavesNoFileAndCanBeRetried) {
   EXPECT_FALSE(snapshots.save({7, 1, "state"}).ok());
   EXPECT_TRUE(names(disk, "snapshot-").empty()) << "the temporary file must be removed";
   disk.set_full(false);
-  EXPECT_TRUE(snapshots.save({7, 1, "state"}).ok());
+  EXPECT_OK(snapshots.save({7, 1, "state"}));
 }
 
 // Prints the size and encoding time of a snapshot with a full queue. The limits are loose and catch

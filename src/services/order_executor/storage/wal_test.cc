@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -52,15 +53,15 @@ TEST(Wal, NewLogIsEmptyAndReplaysAppendedEntries) {
   SimulatedDisk disk(1);
   {
     Opened first = open_wal(disk);
-    ASSERT_TRUE(first.wal.ok()) << first.wal.status();
+    ASSERT_OK(first.wal);
     EXPECT_TRUE(first.entries.empty());
-    ASSERT_TRUE((*first.wal)->append(HardState{1, 1, 0}, entries_from(1, 3)).ok());
-    ASSERT_TRUE((*first.wal)->append(std::nullopt, entries_from(4, 60)).ok());
+    ASSERT_OK((*first.wal)->append(HardState{1, 1, 0}, entries_from(1, 3)));
+    ASSERT_OK((*first.wal)->append(std::nullopt, entries_from(4, 60)));
     EXPECT_GT((*first.wal)->counters().segments, 1u);
   }
   disk.power_loss();
   const Opened second = open_wal(disk);
-  ASSERT_TRUE(second.wal.ok()) << second.wal.status();
+  ASSERT_OK(second.wal);
   EXPECT_EQ(second.entries, entries_from(1, 63));
   EXPECT_EQ(second.recovered.hard_state, (HardState{1, 1, 0}));
   EXPECT_EQ(second.recovered.last_index, 63u);
@@ -117,7 +118,7 @@ TEST(Wal, CrashAtAnyPointLosesNoConfirmedEntry) {
 TEST(Wal, FailedSyncFailsAllLaterAppends) {
   SimulatedDisk disk(3);
   Opened opened = open_wal(disk);
-  ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 2)).ok());
+  ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(1, 2)));
   disk.fail_next_sync();
   const absl::Status failed = (*opened.wal)->append(std::nullopt, entries_from(3, 1));
   EXPECT_FALSE(failed.ok());
@@ -134,16 +135,16 @@ TEST(Wal, EntriesReplayedAfterFailedSyncSurvivePowerLoss) {
     SimulatedDisk disk(seed);
     {
       Opened opened = open_wal(disk);
-      ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 2)).ok());
+      ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(1, 2)));
       disk.fail_next_sync();
       ASSERT_FALSE((*opened.wal)->append(std::nullopt, entries_from(3, 5)).ok());
     }
     const Opened restarted = open_wal(disk);  // Process restart; the page cache survives.
-    ASSERT_TRUE(restarted.wal.ok());
+    ASSERT_OK(restarted.wal);
     read_back += restarted.entries.size();
     disk.power_loss();
     const Opened afterwards = open_wal(disk);
-    ASSERT_TRUE(afterwards.wal.ok()) << afterwards.wal.status();
+    ASSERT_OK(afterwards.wal);
     EXPECT_EQ(afterwards.entries, restarted.entries) << "seed " << seed;
   }
   EXPECT_EQ(read_back, 50u * 7);
@@ -152,7 +153,7 @@ TEST(Wal, EntriesReplayedAfterFailedSyncSurvivePowerLoss) {
 TEST(Wal, FullDiskFailsAppendWithoutDataLoss) {
   SimulatedDisk disk(4);
   Opened opened = open_wal(disk);
-  ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 2)).ok());
+  ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(1, 2)));
   disk.set_full(true);
   EXPECT_EQ((*opened.wal)->append(std::nullopt, entries_from(3, 1)).code(),
             absl::StatusCode::kResourceExhausted);
@@ -165,7 +166,7 @@ TEST(Wal, CorruptionBeforeLaterBatchFailsRecoveryWithoutTruncating) {
   {
     Opened opened = open_wal(disk, {.segment_size = 8'192});
     for (uint64_t i = 1; i <= 5; ++i) {
-      ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(i, 1)).ok());
+      ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(i, 1)));
     }
   }
   const auto [name, end] = tail_of(disk);
@@ -179,14 +180,14 @@ TEST(Wal, CorruptionBeforeLaterBatchFailsRecoveryWithoutTruncating) {
     ASSERT_EQ(disk.contents(name), before) << "recovery modified a corrupt log";
     disk.flip_bit(name, at);
   }
-  EXPECT_TRUE(open_wal(disk, {.segment_size = 8'192}).wal.ok());
+  EXPECT_OK(open_wal(disk, {.segment_size = 8'192}).wal);
 }
 
 TEST(Wal, CorruptionInEarlierSegmentFailsRecovery) {
   SimulatedDisk disk(6);
   {
     Opened opened = open_wal(disk);
-    ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 30)).ok());
+    ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(1, 30)));
     ASSERT_EQ((*opened.wal)->counters().segments, 2u);
   }
   disk.flip_bit(segment_name(1), kSegmentHeaderSize + kBatchHeaderSize + 30);
@@ -198,10 +199,10 @@ TEST(Wal, MissingSegmentIsNamedInError) {
   {
     Opened opened = open_wal(disk);
     for (int i = 0; i < 3; ++i) {
-      ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1 + 30 * i, 30)).ok());
+      ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(1 + 30 * i, 30)));
     }
   }
-  ASSERT_TRUE(disk.remove(segment_name(2)).ok());
+  ASSERT_OK(disk.remove(segment_name(2)));
   const Opened opened = open_wal(disk);
   EXPECT_EQ(opened.wal.status().code(), absl::StatusCode::kDataLoss);
   EXPECT_THAT(base::str(opened.wal.status().message()), HasSubstr(segment_name(2)));
@@ -219,12 +220,12 @@ TEST(Wal, BatchMissingLastByteIsTornForAnyChecksum) {
     SimulatedDisk disk(i);
     std::string payload = absl::StrCat("order ", i);
     payload.resize(kPayload, 'x');
-    ASSERT_TRUE((*open_wal(disk).wal)->append(std::nullopt, {{1, 1, payload}}).ok());
+    ASSERT_OK((*open_wal(disk).wal)->append(std::nullopt, {{1, 1, payload}}));
     auto file = disk.open(segment_name(1));
-    ASSERT_TRUE((*file)->write(kEnd - 1, std::string(1, '\0')).ok());
-    ASSERT_TRUE((*file)->sync().ok());
+    ASSERT_OK((*file)->write(kEnd - 1, std::string(1, '\0')));
+    ASSERT_OK((*file)->sync());
     const Opened opened = open_wal(disk);
-    ASSERT_TRUE(opened.wal.ok()) << opened.wal.status();
+    ASSERT_OK(opened.wal);
     ASSERT_TRUE(opened.entries.empty()) << i;
     ASSERT_EQ(opened.recovered.suspect_copies, 0u) << i;
   }
@@ -234,21 +235,21 @@ TEST(Wal, RecoveryTruncatesTornTailAndAllowsAppends) {
   SimulatedDisk disk(8);
   {
     Opened opened = open_wal(disk);
-    ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 2)).ok());
-    ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(3, 2)).ok());
+    ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(1, 2)));
+    ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(3, 2)));
   }
   const auto [name, end] = tail_of(disk);
   auto file = disk.open(name);
-  ASSERT_TRUE((*file)->write(end - kTrailerSize, std::string(kTrailerSize, '\0')).ok());
-  ASSERT_TRUE((*file)->sync().ok());
+  ASSERT_OK((*file)->write(end - kTrailerSize, std::string(kTrailerSize, '\0')));
+  ASSERT_OK((*file)->sync());
   {
     Opened opened = open_wal(disk);
-    ASSERT_TRUE(opened.wal.ok()) << opened.wal.status();
+    ASSERT_OK(opened.wal);
     EXPECT_EQ(opened.entries, entries_from(1, 2));
     ASSERT_EQ(opened.recovered.notes.size(), 1u);
     EXPECT_THAT(opened.recovered.notes[0], HasSubstr("never acknowledged"));
     EXPECT_EQ(disk.list()->size(), 1u) << "a torn batch needs no copy";
-    ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(3, 1)).ok());
+    ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(3, 1)));
   }
   EXPECT_EQ(open_wal(disk).entries, entries_from(1, 3));
 }
@@ -257,13 +258,13 @@ TEST(Wal, RecoveryTruncatesCorruptLastBatchAndKeepsCopy) {
   SimulatedDisk disk(9);
   {
     Opened opened = open_wal(disk);
-    ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 2)).ok());
-    ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(3, 2)).ok());
+    ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(1, 2)));
+    ASSERT_OK((*opened.wal)->append(std::nullopt, entries_from(3, 2)));
   }
   const auto [name, end] = tail_of(disk);
   disk.flip_bit(name, end - kTrailerSize - 5);
   const Opened opened = open_wal(disk);
-  ASSERT_TRUE(opened.wal.ok()) << opened.wal.status();
+  ASSERT_OK(opened.wal);
   EXPECT_EQ(opened.entries, entries_from(1, 2));
   ASSERT_EQ(opened.recovered.notes.size(), 1u);
   EXPECT_THAT(opened.recovered.notes[0], HasSubstr("a copy is in"));

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -78,7 +79,7 @@ class GrpcTransportTest : public testing::Test {
       member.received.add(messages);
     }});
     const auto started = member.server->start();
-    ASSERT_TRUE(started.ok()) << started.status();
+    ASSERT_OK(started);
   }
   // Sends an append with one entry, or an empty one that only advances the commit index.
   void send(raft::NodeId from, raft::NodeId to, raft::Index index, bool with_entry = true) {

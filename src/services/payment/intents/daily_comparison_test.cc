@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -63,7 +64,7 @@ TEST(DailyComparison, CountsOperationsThatContradictTheirRow) {
          "'EUR',"
          " 940, '', 'pm_1', 'pi_' || $1::text, now() - interval '1 hour' WHERE $2::text <> ''"},
         {id, one.state}, database.deadline());
-    ASSERT_TRUE(inserted.ok()) << inserted.status();
+    ASSERT_OK(inserted);
     ProviderOperation operation{
         id + ":authorise", "authorise", one.authorisation, "", {"EUR", 940}};
     operation.intent_id = "pi_" + id;

@@ -9,6 +9,7 @@
 #include "tests/fakes/payment/in_memory_intents.h"
 #include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/payment/intent_provider_contract.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -121,7 +122,7 @@ TEST_F(IntentPaymentsTest, ConcurrentAuthoriseFromSeveralReplicasCapturesOnce) {
       }));
     }
     for (auto& reply : replies) EXPECT_EQ(reply.get(), expected);
-    ASSERT_TRUE(sandbox_->complete_challenge(intent_id(order), true, {deadline()}).ok());
+    ASSERT_OK(sandbox_->complete_challenge(intent_id(order), true, {deadline()}));
   }
   EXPECT_EQ(call(Phase::kCommit, order).code, ResultCode::kCommitted);
   EXPECT_EQ(authorise(order).status, kAuthorised);

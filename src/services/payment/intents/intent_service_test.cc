@@ -9,6 +9,7 @@
 #include "rpc/client.h"
 #include "tests/fakes/payment/flaky_intents.h"
 #include "tests/fakes/payment/intent_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -53,7 +54,7 @@ class IntentServiceTest : public IntentFixture {
     request.mutable_amount()->set_minor(order.amount.minor);
     request.set_background(background);
     const auto reply = client_->call_and_wait(wire::kAuthorise, request, {.deadline = deadline()});
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     return reply.value_or(wire::AuthoriseReply()).status();
   }
 
@@ -66,7 +67,7 @@ class IntentServiceTest : public IntentFixture {
 
 TEST_F(IntentServiceTest, RegisteredMethodHasCardFactsAndClockEvents) {
   const auto reply = register_method("pm_card_mastercard_7", "sandbox");
-  ASSERT_TRUE(reply.ok()) << reply.status();
+  ASSERT_OK(reply);
   EXPECT_EQ(reply->brand(), "mastercard");
   EXPECT_EQ(reply->last4(), "4444");
   EXPECT_NE(reply->fingerprint(), "");
@@ -107,7 +108,7 @@ TEST_F(IntentServiceTest, BlockedPollDelaysNeitherShopperNorCoordinator) {
   wire::FinishRequest request;
   request.set_fence(1);
   request.add_orders()->set_order_id(good.order_id);
-  EXPECT_TRUE(client_->call_and_wait(wire::kAbort, request, {.deadline = deadline()}).ok());
+  EXPECT_OK(client_->call_and_wait(wire::kAbort, request, {.deadline = deadline()}));
   EXPECT_EQ(row_state(good), "aborted");
   released.set_value();
 }

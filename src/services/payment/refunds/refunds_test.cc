@@ -10,6 +10,7 @@
 #include "rpc/client.h"
 #include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/payment/refund_provider_contract.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment {
 namespace {
@@ -145,9 +146,8 @@ TEST_F(RefundsTest, StoredServerErrorBecomesUnknownAfter12HoursAndALateRefundBlo
   EXPECT_EQ(sync(), "unknown");
   EXPECT_EQ(refunded_minor(), 0);
 
-  ASSERT_TRUE(
-      refund_methods_->sandbox.create_refund({{order_.order_id, ""}, "try_0", 500}, {deadline()})
-          .ok());
+  ASSERT_OK(
+      refund_methods_->sandbox.create_refund({{order_.order_id, ""}, "try_0", 500}, {deadline()}));
   request("r", 500);
   ASSERT_EQ(sync(), "unknown requested 500");
   request("r", 500, state_.unmatched[0].id);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::payment::stripe {
 namespace {
 
@@ -21,7 +23,7 @@ TEST(StripeRequests, CreateSendsMinorUnitsUnchangedAndDoesNotConfirm) {
 }
 
 TEST(StripeRequests, CreateRefusesUnlistedCurrencyAndAmountOutsideTheLimits) {
-  EXPECT_TRUE(create_request_for({"EUR", 50}).ok());
+  EXPECT_OK(create_request_for({"EUR", 50}));
   for (const money::Money& amount : {money::Money{"ISK", 4354}, {"EUR", 49}, {"EUR", 100'000'000}})
     EXPECT_FALSE(create_request_for(amount).ok()) << money::format_money(amount);
 }

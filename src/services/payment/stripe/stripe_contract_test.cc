@@ -8,6 +8,7 @@
 #include "payment/stripe/stripe_provider.h"
 #include "tests/fakes/payment/intent_provider_contract.h"
 #include "tests/fakes/payment/refund_provider_contract.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment::stripe {
 namespace {
@@ -24,7 +25,7 @@ TEST(StripeContract, DISABLED_AdapterBehavesLikeTheSandbox) {
   if (url != nullptr) options.set("stripe-api-url", url);
   ASSERT_EQ(configuration::check_stripe_url(options.text("stripe-api-url")), "");
   auto config = read_config(options);
-  ASSERT_TRUE(config.ok()) << config.status();
+  ASSERT_OK(config);
   ASSERT_EQ((*config)->mode, selling::PaymentProvider::kStripeTest);
   const base::SystemClock clock;
   base::SystemRandom random;
@@ -32,7 +33,7 @@ TEST(StripeContract, DISABLED_AdapterBehavesLikeTheSandbox) {
   StripeProvider provider(std::move(**config), clock, metrics);
   check_intent_provider_contract(provider, provider, clock, random);
   check_refund_provider_contract(provider, provider, provider, clock, random);
-  EXPECT_TRUE(provider.list_recent_disputes("", base::Deadline::after(clock, 60'000)).ok());
+  EXPECT_OK(provider.list_recent_disputes("", base::Deadline::after(clock, 60'000)));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "configuration/option_table.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment::stripe {
 namespace {
@@ -15,7 +16,7 @@ class StripeOptionsTest : public ::testing::Test {
  protected:
   ~StripeOptionsTest() override { std::filesystem::remove(file_); }
   absl::StatusOr<std::optional<Config>> load(const char* key) {
-    EXPECT_TRUE(base::write_file(file_, key, {.mode = 0600, .durable = false}).ok());
+    EXPECT_OK(base::write_file(file_, key, {.mode = 0600, .durable = false}));
     return read_config(options_);
   }
   std::string error(const char* key) { return base::str(load(key).status().message()); }

@@ -8,6 +8,7 @@
 #include "base/concurrency/mailbox.h"
 #include "http/server.h"
 #include "payment/stripe/responses.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::payment::stripe {
 namespace {
@@ -73,7 +74,7 @@ TEST_F(StripeProviderTest, RequestHasKeyVersionAndIdempotencyKeyOnlyIfItWrites) 
   EXPECT_EQ(last_.header("Authorization"), "Bearer sk_test_1a");
   EXPECT_EQ(last_.header("Stripe-Version"), "2026-08-26.dahlia");
   EXPECT_EQ(last_.header("Idempotency-Key"), "k1");
-  EXPECT_TRUE(read({200, {}, kCaptured}).ok());
+  EXPECT_OK(read({200, {}, kCaptured}));
   EXPECT_FALSE(last_.headers.has("Idempotency-Key"));
   EXPECT_EQ(last_.query_value("expand[]"), "latest_charge");
   EXPECT_THAT(metrics_.render(), HasSubstr("_total{operation=\"capture\",result=\"ok\"} 1"));
@@ -120,7 +121,7 @@ TEST_F(StripeProviderTest, MissingResponseEndsAtTheDeadline) {
 TEST_F(StripeProviderTest, RevokedKeyIsReportedUntilARequestSucceeds) {
   EXPECT_FALSE(read({401, {}, kApiError}).ok());
   EXPECT_THAT(provider_->issue().reason, HasSubstr("wrong, expired or revoked"));
-  EXPECT_TRUE(read({200, {}, kCaptured}).ok());
+  EXPECT_OK(read({200, {}, kCaptured}));
   EXPECT_TRUE(provider_->issue().empty());
 }
 

@@ -17,6 +17,7 @@
 #include "suggestions/vectors/book_text.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
 #include "tests/fakes/suggestions/test_orders.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -48,19 +49,19 @@ class Purchases : public testing::Test {
   }
   void index(const std::string& id, std::vector<float> vector) {
     const auto pending = vectors_->pending("", 100, deadline());
-    ASSERT_TRUE(pending.ok()) << pending.status();
+    ASSERT_OK(pending);
     for (const auto& next : *pending) {
       if (next.book.id != id) continue;
       const Store::Embedded row{id, next.book_revision, text_hash(book_text(next.book)),
                                 std::move(vector)};
-      ASSERT_TRUE(vectors_->save({&row, 1}, deadline()).ok());
+      ASSERT_OK(vectors_->save({&row, 1}, deadline()));
       return;
     }
   }
   void count_all(size_t batch = 256) {
     while (true) {
       const auto progress = purchases_->count_next(batch, deadline());
-      ASSERT_TRUE(progress.ok()) << progress.status();
+      ASSERT_OK(progress);
       // Another test's transaction on the same server can briefly hold back an order.
       if (!progress->batch_full && !progress->held_back) return;
       std::this_thread::yield();
@@ -75,7 +76,7 @@ class Purchases : public testing::Test {
   }
   std::vector<Suggestion> recommend(const Recommender::Query& query) {
     auto found = recommender_->suggest(query, deadline());
-    EXPECT_TRUE(found.ok()) << found.status();
+    EXPECT_OK(found);
     return found.ok() ? *std::move(found) : std::vector<Suggestion>();
   }
   static std::vector<std::string> reasons(const std::vector<Suggestion>& suggestions) {
@@ -98,14 +99,13 @@ class Purchases : public testing::Test {
 TEST_F(Purchases, OrderThatIsAnonymisedWhileItsBatchIsCountedLeavesNoPurchase) {
   orders_->complete(TestOrders::customer(1), email(1), {"dune"});
   const auto lease = TestDatabase::shared().pool().acquire(deadline());
-  ASSERT_TRUE(lease.ok()) << lease.status();
+  ASSERT_OK(lease);
   // A transaction of another test on the same server can hold back the order for any time.
-  ASSERT_TRUE((*lease)
-                  ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
-                        "UPDATE orders.orders SET anonymised_at = now(); "
-                        "SELECT suggestions.forget_purchases('{}', '{}')",
-                        deadline())
-                  .ok());
+  ASSERT_OK(
+      (*lease)->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                    "UPDATE orders.orders SET anonymised_at = now(); "
+                    "SELECT suggestions.forget_purchases('{}', '{}')",
+                    deadline()));
   auto follower = std::async(std::launch::async, [this] {
     auto progress = purchases_->count_next(10, deadline());
     while (progress.ok() && progress->held_back) progress = purchases_->count_next(10, deadline());
@@ -116,7 +116,7 @@ TEST_F(Purchases, OrderThatIsAnonymisedWhileItsBatchIsCountedLeavesNoPurchase) {
              "AND wait_event_type = 'Lock'")
              .empty())
     continue;
-  EXPECT_TRUE((*lease)->run("COMMIT", deadline()).ok());
+  EXPECT_OK((*lease)->run("COMMIT", deadline()));
   EXPECT_EQ(follower.get().code(), absl::StatusCode::kCancelled);
   count_all();
   EXPECT_TRUE(sql("SELECT buyer FROM suggestions.purchase "
@@ -151,7 +151,7 @@ TEST_F(Purchases, CountingAndForgettingDoNotScanOldOrders) {
                 ElementsAre("dune"));
     const auto forgotten = pool.query(
         {"SELECT suggestions.forget_purchases(ARRAY[$1::text], '{}')"}, {id}, deadline());
-    EXPECT_TRUE(forgotten.ok()) << forgotten.status();
+    EXPECT_OK(forgotten);
   };
   count_and_forget(1);  // Caches the plans while the tables are small.
   const auto added =
@@ -163,7 +163,7 @@ TEST_F(Purchases, CountingAndForgettingDoNotScanOldOrders) {
                   "jsonb_populate_record(o, jsonb_build_object("
                   "'order_id', id, 'completed_transaction', 1)) c"},
                  {}, deadline());
-  ASSERT_TRUE(added.ok()) << added.status();
+  ASSERT_OK(added);
   const int64_t before = postgres::rows_read(pool);
   count_and_forget(2);
   EXPECT_LT(postgres::rows_read(pool) - before, 1'000);
@@ -340,18 +340,17 @@ TEST_F(Purchases, CountsOnceDespiteCursorResetOrConcurrentCounters) {
 TEST_F(Purchases, HoldsBackOrderWhileOlderTransactionIsOpen) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   auto early = TestDatabase::shared().pool().acquire(deadline());
-  ASSERT_TRUE(early.ok());
-  ASSERT_TRUE((*early)
-                  ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
-                        "SELECT pg_current_xact_id()",
-                        deadline())
-                  .ok());
+  ASSERT_OK(early);
+  ASSERT_OK(
+      (*early)->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                    "SELECT pg_current_xact_id()",
+                    deadline()));
   orders_->complete(TestOrders::customer(1), email(1), {"dune"});
   const auto progress = purchases_->count_next(10, deadline());
-  ASSERT_TRUE(progress.ok()) << progress.status();
+  ASSERT_OK(progress);
   EXPECT_EQ(progress->orders, 0u) << "the older transaction could still complete an order";
   EXPECT_TRUE(progress->held_back);
-  ASSERT_TRUE((*early)->run("COMMIT", deadline()).ok());
+  ASSERT_OK((*early)->run("COMMIT", deadline()));
   count_all();
   EXPECT_EQ(sql("SELECT buyers FROM suggestions.book_buyers").row_or_die().int64("buyers"), 1);
 }
@@ -386,7 +385,7 @@ TEST_F(Purchases, TrimmingKeepsBestNeighbours) {
   }
   for (auto progress = store.count_next(1, deadline());;
        progress = store.count_next(1, deadline())) {
-    ASSERT_TRUE(progress.ok()) << progress.status();
+    ASSERT_OK(progress);
     if (!progress->batch_full && !progress->held_back) break;
   }
   std::vector<std::string> kept;

@@ -5,6 +5,7 @@
 
 #include "base/status.h"
 #include "json/json.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -16,7 +17,7 @@ TEST(WeightsFile, WrittenWeightsAreParsedUnchanged) {
 }
 
 TEST(WeightsFile, ByteOrderMarkIsIgnored) {
-  EXPECT_TRUE(parse_weights("\xEF\xBB\xBF" + json::write(weights_json(default_weights()))).ok());
+  EXPECT_OK(parse_weights("\xEF\xBB\xBF" + json::write(weights_json(default_weights()))));
 }
 
 TEST(WeightsFile, InvalidDocumentIsRejectedWithItsLineOrField) {

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -96,7 +97,7 @@ TEST(HistoryFile, UnknownBookIdsAreCountedAndRejectedIfTheyAreTheMajority) {
 TEST(HistoryFile, BooksHaveListsOfAuthorsAndSubjects) {
   const auto history =
       history_of("customer,book\nada,b\n", "id,title,authors,subjects\nb,T,X; Y,z\na,U,,\n");
-  ASSERT_TRUE(history.ok()) << history.status();
+  ASSERT_OK(history);
   EXPECT_THAT(history->books,
               ElementsAre(Book{"a", "U", {}, {}, ""}, Book{"b", "T", {"X", "Y"}, {"z"}, ""}));
 }

@@ -14,6 +14,7 @@
 #include "suggestions/weight_store.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
 #include "tests/fakes/suggestions/test_orders.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -55,7 +56,7 @@ class ReplayedShop : public testing::Test {
       if (!vector.empty()) embedded.push_back({book.id, 1, text_hash(book.title), vector});
       builder.add_book(book, vector);
     }
-    ASSERT_TRUE(store.save(embedded, deadline()).ok());
+    ASSERT_OK(store.save(embedded, deadline()));
   }
   void add_orders(double now_week, HistoryBuilder& builder) {
     TestOrders orders(TestDatabase::shared());
@@ -69,7 +70,7 @@ class ReplayedShop : public testing::Test {
       const postgres::Statement set_time{
           "UPDATE orders.orders SET created_at = to_timestamp($2::float8 * 604800) "
           "WHERE order_id = $1"};
-      ASSERT_TRUE(pool().query(set_time, {order, week}, deadline()).ok());
+      ASSERT_OK(pool().query(set_time, {order, week}, deadline()));
       builder.add_order(customer, week, {books.begin(), books.end()});
       if (std::ranges::count(customers_, customer) == 0) customers_.push_back(customer);
     }
@@ -79,8 +80,8 @@ class ReplayedShop : public testing::Test {
     while (purchases.count_next(kOrders + 1, deadline()).value().held_back)
       std::this_thread::yield();
     // If the orders took several batches, some scores are outdated. Zero forces their refresh.
-    ASSERT_TRUE(pool().query({"UPDATE suggestions.neighbour SET score = 0"}, {}, deadline()).ok());
-    ASSERT_TRUE(purchases.refresh_scores(deadline()).ok());
+    ASSERT_OK(pool().query({"UPDATE suggestions.neighbour SET score = 0"}, {}, deadline()));
+    ASSERT_OK(purchases.refresh_scores(deadline()));
   }
 
   base::SeededRandom random_{7};
@@ -110,7 +111,7 @@ TEST_F(ReplayedShop, ServiceAndReplayReturnSameListsWithStoredWeights) {
     for (uint32_t customer = 0; customer < customers; ++customer) {
       const auto served = recommender.suggest(
           {.customer_id = customers_[customer], .use_history = true, .limit = 20}, deadline());
-      ASSERT_TRUE(served.ok()) << served.status();
+      ASSERT_OK(served);
       ASSERT_GE(served->size(), 10U);
       const Replay::Retrieved retrieved = replay.retrieve(customer);
       EXPECT_EQ(books_and_reasons(*served),
@@ -122,16 +123,16 @@ TEST_F(ReplayedShop, ServiceAndReplayReturnSameListsWithStoredWeights) {
 
   Weights stored;
   stored.fill(0.5);
-  ASSERT_TRUE(store_weights(pool(), stored, "fit", deadline()).ok());
+  ASSERT_OK(store_weights(pool(), stored, "fit", deadline()));
   expect_same_lists(stored, customers_.size());
 
   // An invalid document leaves the previous weights in use.
-  ASSERT_TRUE(
-      pool().query({"UPDATE suggestions.ranking_weights SET document = '{'"}, {}, deadline()).ok());
+  ASSERT_OK(
+      pool().query({"UPDATE suggestions.ranking_weights SET document = '{'"}, {}, deadline()));
   EXPECT_TRUE(absl::IsInvalidArgument(load_weights(pool(), deadline()).status()));
   expect_same_lists(stored, 2);
 
-  ASSERT_TRUE(reset_weights(pool(), deadline()).ok());
+  ASSERT_OK(reset_weights(pool(), deadline()));
   expect_same_lists(default_weights(), 2);
 }
 

@@ -4,6 +4,8 @@
 
 #include <cmath>
 
+#include "tests/harness/assert_ok.h"
+
 namespace bookstore::suggestions {
 namespace {
 
@@ -17,7 +19,7 @@ TEST(SoftmaxFit, RecoversLogOddsAndKeepsPriorOfConstantFeatures) {
     choices.push_back(choice);
   }
   const auto weights = fit_softmax(choices, default_weights());
-  ASSERT_TRUE(weights.ok()) << weights.status();
+  ASSERT_OK(weights);
   for (size_t i = 0; i < kFeatures; ++i)
     EXPECT_NEAR((*weights)[i], i == kSameAuthor ? std::log(3) : default_weights()[i], 0.01) << i;
 }

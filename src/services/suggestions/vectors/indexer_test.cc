@@ -10,6 +10,7 @@
 
 #include "suggestions/vectors/book_text.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -73,7 +74,7 @@ class IndexerTest : public testing::Test {
   }
   uint64_t indexed(Store& store) {
     const auto status = store.index_status(TestDatabase::shared().deadline());
-    EXPECT_TRUE(status.ok()) << status.status();
+    EXPECT_OK(status);
     return status->indexed;
   }
 
@@ -87,37 +88,37 @@ class IndexerTest : public testing::Test {
 TEST_F(IndexerTest, EmbedsEachBookOnceInBatches) {
   for (int i = 0; i < 11; ++i) catalogue_->put(plain_book("b" + std::to_string(10 + i)));
   EXPECT_NE(indexer_->lag_reason(), "");
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(indexer_->catch_up());
   EXPECT_EQ(indexed(*store_), 11u);
   EXPECT_EQ(model_.take_texts().size(), 11u);
   EXPECT_EQ(model_.batch_max(), 4u);
   EXPECT_EQ(indexer_->lag_reason(), "");
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(indexer_->catch_up());
   EXPECT_THAT(model_.take_texts(), IsEmpty());
 }
 
 TEST_F(IndexerTest, ReembedsOnTextChangeButNotOnPriceChange) {
   catalogue_->put(plain_book("a"));
   catalogue_->put(plain_book("b"));
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(indexer_->catch_up());
   model_.take_texts();
   Book changed = plain_book("a");
   changed.description = "Another text.";
   catalogue_->put(changed);
   catalogue_->change_price("b");
   EXPECT_EQ(indexed(*store_), 0u);
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(indexer_->catch_up());
   EXPECT_THAT(model_.take_texts(), ElementsAre("Title a by Author. Another text."));
   EXPECT_EQ(indexed(*store_), 2u);
 }
 
 TEST_F(IndexerTest, NewModelReembedsAllBooks) {
   catalogue_->put(plain_book("a"));
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(indexer_->catch_up());
   Store other(TestDatabase::shared().pool(), "model.2");
   EXPECT_EQ(indexed(other), 0u);
   make_indexer(other);
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(indexer_->catch_up());
   EXPECT_EQ(indexed(other), 1u);
   EXPECT_EQ(indexed(*store_), 1u) << "the old model's embeddings must be kept";
 }
@@ -129,15 +130,15 @@ TEST_F(IndexerTest, YieldsToImportThatStartsDuringPass) {
       {.conninfo = TestDatabase::shared().conninfo(), .batch_size = 4, .status_interval_ms = 0},
       *store_,
       [&](std::span<const std::string> texts) {
-        EXPECT_TRUE(store_->acquire_import_lease(deadline()).ok());
+        EXPECT_OK(store_->acquire_import_lease(deadline()));
         return model_.encode()(texts);
       },
       TestDatabase::shared().clock(), metrics_);
-  ASSERT_TRUE(indexer.catch_up().ok());
+  ASSERT_OK(indexer.catch_up());
   EXPECT_EQ(model_.take_texts().size(), 4u);
   EXPECT_EQ(indexer.lag_reason(), "4 of 11 books are embedded");
-  ASSERT_TRUE(store_->release_import_lease(deadline()).ok());
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(store_->release_import_lease(deadline()));
+  ASSERT_OK(indexer_->catch_up());
   EXPECT_EQ(model_.take_texts().size(), 7u);
 }
 
@@ -189,10 +190,9 @@ class IndexerReplicasTest : public IndexerTest {
   }
   static void set_lease_end(const char* from_now) {
     TestDatabase& database = TestDatabase::shared();
-    ASSERT_TRUE(database.pool()
-                    .query({"UPDATE suggestions.model SET loading_until = now() + $1::interval"},
-                           {from_now}, database.deadline())
-                    .ok());
+    ASSERT_OK(
+        database.pool().query({"UPDATE suggestions.model SET loading_until = now() + $1::interval"},
+                              {from_now}, database.deadline()));
   }
 
   std::vector<std::string> all_texts_;
@@ -218,7 +218,7 @@ TEST_F(IndexerReplicasTest, ReplicaWithoutLeaseFollowsProgressAndEmbedsNothing) 
   Indexer& follower = add_replica();
   std::vector<std::string> lag_reasons;
   const auto follow = [&] {
-    EXPECT_TRUE(follower.catch_up().ok());
+    EXPECT_OK(follower.catch_up());
     lag_reasons.push_back(follower.lag_reason());
   };
   const auto follow_after_pass = [&](const Store::IndexStatus&) {
@@ -228,7 +228,7 @@ TEST_F(IndexerReplicasTest, ReplicaWithoutLeaseFollowsProgressAndEmbedsNothing) 
   Indexer& holder = add_replica({.on_caught_up = follow_after_pass}, [&](int batch) {
     if (batch == 2) follow();
   });
-  ASSERT_TRUE(holder.catch_up().ok());
+  ASSERT_OK(holder.catch_up());
   EXPECT_TRUE(follower.complete());
   follow();
   EXPECT_THAT(
@@ -252,19 +252,19 @@ TEST_F(IndexerReplicasTest, StalledHolderRepeatsOneBatchAndLeavesLeaseToSuccesso
   Indexer& stalled = add_replica({}, [&](int batch) {
     ASSERT_EQ(batch, 1);
     set_lease_end("-1 second");
-    EXPECT_TRUE(successor.catch_up().ok());
+    EXPECT_OK(successor.catch_up());
     catalogue_->put(plain_book("late"));
     EXPECT_TRUE(acquire("third"));
   });
-  ASSERT_TRUE(stalled.catch_up().ok());
+  ASSERT_OK(stalled.catch_up());
   EXPECT_EQ(model_.take_texts().size(), kBooks + 4);
   EXPECT_FALSE(acquire("fourth"));
 }
 
 TEST_F(IndexerReplicasTest, LeaseFromBeforeClockWasSetBackCountsAsExpired) {
-  ASSERT_TRUE(store_->acquire_import_lease(TestDatabase::shared().deadline()).ok());
+  ASSERT_OK(store_->acquire_import_lease(TestDatabase::shared().deadline()));
   set_lease_end("1 day");
-  ASSERT_TRUE(add_replica().catch_up().ok());
+  ASSERT_OK(add_replica().catch_up());
   EXPECT_EQ(model_.take_texts(), all_texts_);
 }
 
@@ -297,7 +297,7 @@ TEST_F(IndexerTest, ReportsLagAndStopsPromptlyWithoutDatabase) {
 TEST_F(IndexerTest, EmbedsBooksInStockFirst) {
   for (int i = 10; i < 20; ++i) catalogue_->put(plain_book("a" + std::to_string(i)), /*stock=*/0);
   catalogue_->put(plain_book("z"));
-  ASSERT_TRUE(indexer_->catch_up().ok());
+  ASSERT_OK(indexer_->catch_up());
   const auto texts = model_.take_texts();
   ASSERT_EQ(texts.size(), 11u);
   EXPECT_EQ(texts[0], book_text(plain_book("z")));

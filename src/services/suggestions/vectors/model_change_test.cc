@@ -14,6 +14,7 @@
 #include "suggestions/vectors/models.h"
 #include "tests/fakes/embedding/tiny_model.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -27,7 +28,7 @@ class OffsetModel {
  public:
   OffsetModel(embedding::TinyModel::Names names, size_t offset) : files_(names), offset_(offset) {
     auto model = embedding::Model::load_unpinned(files_.folder());
-    EXPECT_TRUE(model.ok()) << model.status();
+    EXPECT_OK(model);
     model_.emplace(*std::move(model));
   }
   const std::string& revision() const { return model_->revision(); }
@@ -60,7 +61,7 @@ class ModelChange : public testing::Test {
       catalogue_->put({id, std::string("book ") + id, {"A"}, {"shop"}, "a book shop."});
     old_store_.emplace(pool(), old_.revision());
     new_store_.emplace(pool(), new_.revision());
-    ASSERT_TRUE(indexer(*old_store_, old_).catch_up().ok());
+    ASSERT_OK(indexer(*old_store_, old_).catch_up());
   }
   static postgres::Pool& pool() { return TestDatabase::shared().pool(); }
   static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
@@ -71,18 +72,18 @@ class ModelChange : public testing::Test {
   }
   static uint64_t covered(Store& store) {
     const auto status = store.index_status(deadline());
-    EXPECT_TRUE(status.ok()) << status.status();
+    EXPECT_OK(status);
     return status.ok() ? status->covered : 0;
   }
   // Embeds the first `books` pending books with the new model.
   void embed_some(size_t books) {
     const auto pending = new_store_->pending("", books, deadline());
-    ASSERT_TRUE(pending.ok()) << pending.status();
+    ASSERT_OK(pending);
     std::vector<Store::Embedded> rows;
     for (const auto& next : *pending)
       rows.push_back(
           {next.book.id, next.book_revision, std::string(16, '0'), new_.encode(next.book.title)});
-    ASSERT_TRUE(new_store_->save_bulk(rows, deadline()).ok());
+    ASSERT_OK(new_store_->save_bulk(rows, deadline()));
   }
   // Runs a search on a service that has the new model, and also the old one if `with_old` is set.
   api::SearchReply run_search(bool with_old, bool old_as_multilingual = false) {
@@ -106,7 +107,7 @@ class ModelChange : public testing::Test {
     service.register_on(server);
     search.register_on(server);
     const auto port = server.start();
-    EXPECT_TRUE(port.ok()) << port.status();
+    EXPECT_OK(port);
     rpc::Client client(
         {.peer = "suggestions", .addresses = {"127.0.0.1:" + std::to_string(port.value_or(0))}},
         clock_, random_);
@@ -114,7 +115,7 @@ class ModelChange : public testing::Test {
     request.set_query("a book shop");
     request.set_limit(10);
     const auto reply = client.call_and_wait(api::kSearch, request, {.deadline = deadline()});
-    EXPECT_TRUE(reply.ok()) << reply.status();
+    EXPECT_OK(reply);
     for (const auto& hit : reply->hits())
       EXPECT_GT(hit.similarity(), 0.1) << "vectors of two models were compared";
     return reply.value_or(api::SearchReply{});
@@ -136,7 +137,7 @@ TEST_F(ModelChange, SearchUsesOldModelUntilNewModelIsComplete) {
   const auto during_reindex = run_search(/*with_old=*/true);
   EXPECT_EQ(during_reindex.hits_size(), 6);
   EXPECT_TRUE(during_reindex.complete());
-  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  ASSERT_OK(indexer(*new_store_, new_).catch_up());
   const auto after = run_search(/*with_old=*/true);
   EXPECT_EQ(after.hits_size(), 6);
   EXPECT_TRUE(after.complete());
@@ -154,47 +155,41 @@ TEST_F(ModelChange, NeighboursUseOldEmbeddingsUntilReindexed) {
   EXPECT_EQ(covered(*new_store_), 2u);
   EXPECT_EQ(new_store_->neighbours_revision(), old_.revision());
   auto lease = pool().acquire(deadline());
-  ASSERT_TRUE(lease.ok()) << lease.status();
+  ASSERT_OK(lease);
   postgres::Batch batch(**lease);
   const auto indices = new_store_->add_neighbour_queries(
       batch, {.anchors = {"f"}, .excluded = {"f"}, .per_anchor = 5});
   const auto results = batch.run(deadline());
-  ASSERT_TRUE(results.ok()) << results.status();
+  ASSERT_OK(results);
   EXPECT_EQ(Store::read_neighbours(*results, indices).candidates.size(), 5u);
-  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  ASSERT_OK(indexer(*new_store_, new_).catch_up());
   EXPECT_EQ(new_store_->neighbours_revision(), new_.revision());
 }
 
 TEST_F(ModelChange, OldEmbeddingsAreDroppedAfterRetentionPeriod) {
-  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  ASSERT_OK(indexer(*new_store_, new_).catch_up());
   EXPECT_EQ(covered(*old_store_), 6u) << "a process with the old model may still run";
-  ASSERT_TRUE(pool()
-                  .query({"UPDATE suggestions.model SET used_at = now() - interval '2 hours' "
+  ASSERT_OK(pool().query({"UPDATE suggestions.model SET used_at = now() - interval '2 hours' "
                           "WHERE revision = $1"},
-                         {old_.revision()}, deadline())
-                  .ok());
-  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+                         {old_.revision()}, deadline()));
+  ASSERT_OK(indexer(*new_store_, new_).catch_up());
   EXPECT_EQ(covered(*old_store_), 0u);
   EXPECT_EQ(covered(*new_store_), 6u);
 }
 
 TEST_F(ModelChange, IndexerKeepsEmbeddingsOfOtherServedModelAfterLongDowntime) {
-  ASSERT_TRUE(pool()
-                  .query({"UPDATE suggestions.model SET used_at = now() - interval '2 hours'"}, {},
-                         deadline())
-                  .ok());
+  ASSERT_OK(pool().query({"UPDATE suggestions.model SET used_at = now() - interval '2 hours'"}, {},
+                         deadline()));
   Indexer first({.other_revisions = {old_.revision()}}, *new_store_, new_.encoder(), clock_,
                 metrics_);
-  ASSERT_TRUE(first.catch_up().ok());
+  ASSERT_OK(first.catch_up());
   EXPECT_EQ(covered(*old_store_), 6u);
 }
 
 TEST_F(ModelChange, NeighboursIgnoreMultilingualModelThatCoversMoreBooks) {
-  ASSERT_TRUE(pool()
-                  .query({"UPDATE suggestions.book_embedding SET model_revision = $1"},
+  ASSERT_OK(pool().query({"UPDATE suggestions.book_embedding SET model_revision = $1"},
                          {std::string(embedding::kMultilingualMiniLmL12V2.name) + "-1.2"},
-                         deadline())
-                  .ok());
+                         deadline()));
   embed_some(2);
   EXPECT_EQ(covered(*new_store_), 2u);
   EXPECT_EQ(new_store_->neighbours_revision(), new_.revision());
@@ -214,11 +209,11 @@ TEST_F(ModelChange, SearchReturnsSeparateResultOfMultilingualModel) {
 }
 
 TEST_F(ModelChange, IndexerPausesWhileImportHoldsLease) {
-  ASSERT_TRUE(new_store_->acquire_import_lease(deadline()).ok());
-  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  ASSERT_OK(new_store_->acquire_import_lease(deadline()));
+  ASSERT_OK(indexer(*new_store_, new_).catch_up());
   EXPECT_EQ(covered(*new_store_), 0u);
-  ASSERT_TRUE(new_store_->release_import_lease(deadline()).ok());
-  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  ASSERT_OK(new_store_->release_import_lease(deadline()));
+  ASSERT_OK(indexer(*new_store_, new_).catch_up());
   EXPECT_EQ(covered(*new_store_), 6u);
 }
 
@@ -228,11 +223,11 @@ TEST(PreviousModel, DefaultModelKeepsItsPinnedRevision) {
     GTEST_SKIP()
         << "no model: use ./bookstore test, which downloads it, or set BOOKSTORE_MODEL_DIR";
   const auto pinned = embedding::Model::load(folder);
-  ASSERT_TRUE(pinned.ok()) << pinned.status();
+  ASSERT_OK(pinned);
   const base::SystemClock clock;
   postgres::Pool pool({}, clock);  // Loading opens no connection.
   const auto models = Models::load({.folder = folder, .own = true}, folder, pool, "");
-  ASSERT_TRUE(models.ok()) << models.status();
+  ASSERT_OK(models);
   const auto for_queries = (*models)->for_queries([] { return false; });
   ASSERT_EQ(for_queries.size(), 2u);
   EXPECT_EQ(for_queries[1].vectors->model_revision(), pinned->revision());

@@ -5,6 +5,7 @@
 
 #include "base/file.h"
 #include "tests/fakes/embedding/tiny_model.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -12,7 +13,7 @@ namespace {
 class ModelSettingsFile : public testing::Test {
  protected:
   absl::StatusOr<ModelSettings> read(std::string_view contents) {
-    EXPECT_TRUE(base::write_file(model_.folder() / kModelSettingsFile, contents).ok());
+    EXPECT_OK(base::write_file(model_.folder() / kModelSettingsFile, contents));
     return read_model_settings(model_.folder(), "own-1.2");
   }
   const embedding::TinyModel model_;
@@ -22,7 +23,8 @@ TEST_F(ModelSettingsFile, MissingFileGivesBuiltInSettingsOfRevision) {
   const auto own = read_model_settings(model_.folder(), "own-1.2");
   const auto multilingual =
       read_model_settings(model_.folder(), "paraphrase-multilingual-MiniLM-L12-v2-1-int8.2");
-  ASSERT_TRUE(own.ok() && multilingual.ok());
+  ASSERT_OK(own);
+  ASSERT_OK(multilingual);
   EXPECT_EQ(own->thresholds, catalogue::SimilarityThresholds());
   EXPECT_EQ(own->empty_text_weight, 0);
   EXPECT_NE(multilingual->thresholds, own->thresholds);
@@ -32,14 +34,14 @@ TEST_F(ModelSettingsFile, MissingFileGivesBuiltInSettingsOfRevision) {
 TEST_F(ModelSettingsFile, FileOverridesOnlyItsFields) {
   const auto settings =
       read(R"({"top_min": 0.8, "hit_min": 0, "empty_text_weight": 1.5, "unrelated_cosine": 0.75})");
-  ASSERT_TRUE(settings.ok()) << settings.status();
+  ASSERT_OK(settings);
   EXPECT_EQ(settings->thresholds, (catalogue::SimilarityThresholds{.top_min = 0.8, .hit_min = 0}));
   EXPECT_EQ(settings->empty_text_weight, 1.5);
   EXPECT_EQ(settings->unrelated_cosine, 0.75);
 }
 
 TEST_F(ModelSettingsFile, ByteOrderMarkIsIgnored) {
-  EXPECT_TRUE(read("\xEF\xBB\xBF{}").ok());
+  EXPECT_OK(read("\xEF\xBB\xBF{}"));
 }
 
 TEST_F(ModelSettingsFile, MalformedFileGivesErrorWithFileAndField) {

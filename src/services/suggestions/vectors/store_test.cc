@@ -7,6 +7,7 @@
 
 #include "suggestions/vectors/book_text.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -31,7 +32,7 @@ class SuggestionsStore : public testing::Test {
 
   std::vector<Store::Pending> pending(Store& store, size_t limit = 100) {
     auto found = store.pending("", limit, deadline());
-    EXPECT_TRUE(found.ok()) << found.status();
+    EXPECT_OK(found);
     return found.value_or(std::vector<Store::Pending>{});
   }
   // Stores a book with the given embedding, as the indexer would.
@@ -39,7 +40,7 @@ class SuggestionsStore : public testing::Test {
     catalogue_->put(book, stock);
     const int64_t revision = revision_of(book.id);
     const Store::Embedded row{book.id, revision, text_hash(book_text(book)), std::move(vector)};
-    ASSERT_TRUE(store_->save({&row, 1}, deadline()).ok());
+    ASSERT_OK(store_->save({&row, 1}, deadline()));
   }
   int64_t revision_of(const std::string& id) {
     for (const auto& next : pending(*store_)) {
@@ -49,11 +50,11 @@ class SuggestionsStore : public testing::Test {
   }
   Store::Neighbourhood near(const std::vector<std::string>& cart, size_t per_book) {
     const auto lease = TestDatabase::shared().pool().acquire(deadline());
-    EXPECT_TRUE(lease.ok()) << lease.status();
+    EXPECT_OK(lease);
     postgres::Batch batch(**lease);
     const auto indices = store_->add_neighbour_queries(batch, {cart, cart, per_book});
     const auto results = batch.run(deadline());
-    EXPECT_TRUE(results.ok()) << results.status();
+    EXPECT_OK(results);
     return Store::read_neighbours(*results, indices);
   }
   std::vector<std::string> candidate_ids(const std::vector<std::string>& cart, size_t per_book) {
@@ -79,7 +80,7 @@ TEST_F(SuggestionsStore, PendingListsNewChangedAndOtherModelBooks) {
   ASSERT_EQ(pending(*store_).size(), 1u);
   EXPECT_EQ(pending(*store_)[0].stored_hash, text_hash(book_text(book("a"))));
   const Store::Unchanged same{"a", pending(*store_)[0].book_revision};
-  ASSERT_TRUE(store_->confirm({&same, 1}, deadline()).ok());
+  ASSERT_OK(store_->confirm({&same, 1}, deadline()));
   EXPECT_THAT(pending(*store_), IsEmpty());
 
   Store other(TestDatabase::shared().pool(), "model.2");
@@ -92,7 +93,7 @@ TEST_F(SuggestionsStore, SaveIgnoresOlderBookRevision) {
   index(book("b"), TestCatalogue::direction(0));
   index(book("c"), TestCatalogue::direction(1));
   const Store::Embedded late{"b", 1, std::string(16, '0'), TestCatalogue::direction(5)};
-  ASSERT_TRUE(store_->save({&late, 1}, deadline()).ok());
+  ASSERT_OK(store_->save({&late, 1}, deadline()));
   const auto found = near({"a"}, 1);
   EXPECT_EQ(found.candidates.at(0).book.id, "b");
   EXPECT_NEAR(found.candidates.at(0).similarities.at(0).second, 1, 1e-6);
@@ -121,7 +122,7 @@ TEST_F(SuggestionsStore, NeverComparesEmbeddingsOfDifferentModels) {
   Store other(TestDatabase::shared().pool(), "model.2");
   const Store::Embedded other_model_row{"b", revision_of("b"), std::string(16, '0'),
                                         TestCatalogue::direction(100)};
-  ASSERT_TRUE(other.save({&other_model_row, 1}, deadline()).ok());
+  ASSERT_OK(other.save({&other_model_row, 1}, deadline()));
   const auto found = near({"a"}, 5);
   ASSERT_EQ(found.candidates.size(), 1u);
   ASSERT_EQ(found.candidates[0].similarities.size(), 1u);
@@ -162,11 +163,11 @@ TEST_F(SuggestionsStore, CountsIndexedBooksAndDropsOrphans) {
   index(book("a"), TestCatalogue::direction(0));
   catalogue_->put(book("b"));
   auto status = store_->index_status(deadline());
-  ASSERT_TRUE(status.ok());
+  ASSERT_OK(status);
   EXPECT_EQ(status->book_count, 2u);
   EXPECT_EQ(status->indexed, 1u);
   catalogue_->remove("a");
-  ASSERT_TRUE(store_->drop_orphans(deadline()).ok());
+  ASSERT_OK(store_->drop_orphans(deadline()));
   catalogue_->put(book("a"));
   EXPECT_EQ(store_->index_status(deadline())->indexed, 0u);
 }
@@ -180,7 +181,7 @@ TEST_F(SuggestionsStore, RejectsOldPgvectorUnlessAccepted) {
   };
   const auto row = TestDatabase::shared().pool().query(
       {"SELECT extversion FROM pg_extension WHERE extname = 'vector'"}, {}, deadline());
-  ASSERT_TRUE(row.ok()) << row.status();
+  ASSERT_OK(row);
   const std::string installed = row->row_or_die().text("extversion");
   for (const auto& [version, accepted, good] :
        std::initializer_list<std::tuple<const char*, const char*, bool>>{
@@ -191,13 +192,13 @@ TEST_F(SuggestionsStore, RejectsOldPgvectorUnlessAccepted) {
            {"0.8.0", "0.8.0", true},
            {"0.8.0", "0.8.2", false},
            {"0.8.0", "nonsense", false}}) {
-    ASSERT_TRUE(rename(version).ok());
+    ASSERT_OK(rename(version));
     const absl::Status status = store_->check_pgvector(accepted, deadline());
     EXPECT_EQ(status.ok(), good) << version << ' ' << accepted << ' ' << status;
     if (good) continue;
     EXPECT_THAT(std::string(status.message()), HasSubstr("--accept-pgvector 0.8.0"));
   }
-  ASSERT_TRUE(rename(installed).ok());
+  ASSERT_OK(rename(installed));
 }
 
 }  // namespace

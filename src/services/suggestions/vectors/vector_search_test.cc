@@ -15,6 +15,7 @@
 #include "suggestions/vectors/vector_text.h"
 #include "tests/fakes/postgres/test_database.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -70,12 +71,12 @@ class VectorSearchTest : public testing::Test {
       batch.push_back({"b" + std::to_string(i), i, std::string(16, '0'), random_unit(engine)});
       if (batch.size() < 1'000 && i < kBooks) continue;
       const auto loaded = store.save_bulk(batch, deadline());
-      ASSERT_TRUE(loaded.ok()) << loaded;
+      ASSERT_OK(loaded);
       batch.clear();
     }
     const VectorIndex index(database().conninfo(), kRevision, database().clock());
     const auto built = index.build(kBooks, /*workers=*/0);
-    ASSERT_TRUE(built.ok()) << built;
+    ASSERT_OK(built);
     run("ANALYZE catalogue.book");
     run("ANALYZE inventory.stock");
     run("ANALYZE suggestions.book_embedding");
@@ -91,20 +92,20 @@ class VectorSearchTest : public testing::Test {
   static base::Deadline deadline() { return database().deadline(); }
   static void run(const std::string& sql) {
     auto lease = database().pool().acquire(deadline());
-    ASSERT_TRUE(lease.ok()) << lease.status();
+    ASSERT_OK(lease);
     const auto done = (*lease)->run(sql, deadline());
     ASSERT_TRUE(done.ok()) << sql << ": " << done;
   }
   std::vector<Neighbour> nearest(const std::vector<float>& vector, const Filters& filters,
                                  size_t limit = 10) {
     const auto near = search_.nearest(vector, filters, limit, deadline());
-    EXPECT_TRUE(near.ok()) << near.status();
+    EXPECT_OK(near);
     return near.value_or(std::vector<Neighbour>{});
   }
   std::vector<Neighbour> exact(const std::vector<float>& vector, const Filters& filters,
                                size_t limit = 10) {
     const auto near = search_.exact(vector, filters, limit, deadline());
-    EXPECT_TRUE(near.ok()) << near.status();
+    EXPECT_OK(near);
     return near.value_or(std::vector<Neighbour>{});
   }
   // Returns the statement's EXPLAIN output, optionally under the planner settings for index
@@ -129,15 +130,14 @@ class VectorSearchTest : public testing::Test {
         sql.replace(at, name.size(), values[i - 1]);
     }
     auto lease = database().pool().acquire(deadline());
-    EXPECT_TRUE(lease.ok()) << lease.status();
+    EXPECT_OK(lease);
     auto transaction = postgres::Transaction::begin(**lease, deadline());
-    EXPECT_TRUE(transaction.ok());
+    EXPECT_OK(transaction);
     if (index_settings) {
-      EXPECT_TRUE((*lease)
-                      ->run("SET LOCAL enable_sort = off; SET LOCAL enable_hashjoin = off; "
-                            "SET LOCAL enable_mergejoin = off",
-                            deadline())
-                      .ok());
+      EXPECT_OK(
+          (*lease)->run("SET LOCAL enable_sort = off; SET LOCAL enable_hashjoin = off; "
+                        "SET LOCAL enable_mergejoin = off",
+                        deadline()));
     }
     const std::string explain = "EXPLAIN (COSTS OFF) " + sql;
     const auto rows = transaction->query({explain});
@@ -205,7 +205,7 @@ TEST_F(VectorSearchTest, ReturnsFullLimitWithSmallEfSearch) {
   for (const Filters& filters : {Filters{}, kHalf}) {
     const auto near =
         narrow.nearest(random_unit(engine), filters, VectorSearch::kNearestMax, deadline());
-    ASSERT_TRUE(near.ok()) << near.status();
+    ASSERT_OK(near);
     EXPECT_EQ(near->size(), VectorSearch::kNearestMax);
   }
 }
@@ -254,11 +254,11 @@ TEST_F(VectorSearchTest, NeighbourQueryUsesIndex) {
   const Store::NeighbourQuery query{{"b2", "b3"}, {"b2", "b3"}, 10};
   const auto neighbour_ids = [&] {
     const auto lease = database().pool().acquire(deadline());
-    EXPECT_TRUE(lease.ok()) << lease.status();
+    EXPECT_OK(lease);
     postgres::Batch batch(**lease);
     const auto indices = store.add_neighbour_queries(batch, query);
     const auto results = batch.run(deadline());
-    EXPECT_TRUE(results.ok()) << results.status();
+    EXPECT_OK(results);
     std::set<std::string> ids;
     for (const Candidate& near : Store::read_neighbours(*results, indices).candidates) {
       EXPECT_EQ(near.similarities.size(), 2u) << near.book.id;
@@ -269,7 +269,7 @@ TEST_F(VectorSearchTest, NeighbourQueryUsesIndex) {
   };
   EXPECT_FALSE(store.neighbour_statement().indexed) << "index_status() has not been called yet";
   const auto exact = neighbour_ids();
-  ASSERT_TRUE(store.index_status(deadline()).ok());
+  ASSERT_OK(store.index_status(deadline()));
   const auto near = store.neighbour_statement();
   ASSERT_TRUE(near.indexed);
   const auto by_index = neighbour_ids();
@@ -291,7 +291,7 @@ TEST_F(VectorSearchTest, IntegrityCheckDetectsMissingAndNonUnitEmbeddings) {
     for (int64_t read = 0; read <= kBooks && check_error.empty();
          read += IntegrityCheck::kReadMax) {
       const auto found = check.run({kBooks, kBooks, covered}, deadline());
-      EXPECT_TRUE(found.ok()) << found.status();
+      EXPECT_OK(found);
       check_error = found.value_or("check failed to run");
     }
     return check_error;
@@ -305,18 +305,18 @@ TEST_F(VectorSearchTest, IntegrityCheckDetectsMissingAndNonUnitEmbeddings) {
   std::vector<float> fifth;
   for (int i = 0; i < 5; ++i) fifth = random_unit(engine);
   const Store::Embedded row{"b5", 5, std::string(16, '0'), fifth};
-  ASSERT_TRUE(Store(database().pool(), kRevision).save({&row, 1}, deadline()).ok());
+  ASSERT_OK(Store(database().pool(), kRevision).save({&row, 1}, deadline()));
   EXPECT_EQ(test(kBooks), "");
 }
 
 TEST_F(VectorSearchTest, IndexBuildIsIdempotentAndPerModel) {
   const VectorIndex index(database().conninfo(), kRevision, database().clock());
   EXPECT_TRUE(*index.usable());
-  EXPECT_TRUE(index.build(kBooks, 0).ok()) << "building an existing index must succeed";
+  EXPECT_OK(index.build(kBooks, 0)) << "building an existing index must succeed";
   const VectorIndex other(database().conninfo(), "model.2", database().clock());
   EXPECT_NE(index.name(), other.name());
   EXPECT_FALSE(*other.usable());
-  ASSERT_TRUE(other.build(1, /*workers=*/1).ok());
+  ASSERT_OK(other.build(1, /*workers=*/1));
   EXPECT_TRUE(*other.usable());
   run("DROP INDEX suggestions." + other.name());
   EXPECT_FALSE(*other.usable());

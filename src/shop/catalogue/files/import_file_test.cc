@@ -11,6 +11,7 @@
 #include "ids/ids.h"
 #include "inventory/store.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -62,13 +63,13 @@ class ImportTest : public testing::Test {
   }
   ImportReport load(const std::string& text, const ImportOptions& rule = {}) {
     auto report = import_text(text, database_->pool(), database_->clock(), rule);
-    EXPECT_TRUE(report.ok()) << report.status();
+    EXPECT_OK(report);
     return report.value_or(ImportReport{});
   }
   int64_t query_int(const std::string& sql) {
     sql_ = sql;
     const auto result = database_->pool().query({sql_}, {}, database_->deadline());
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
     return result.ok() && !result->empty() ? result->row_or_die().int64("n") : -1;
   }
   int64_t free() { return query_int("SELECT free AS n FROM inventory.stock WHERE book_id = 'a'"); }
@@ -110,7 +111,7 @@ class ImportTest : public testing::Test {
     inventory::Store store(database_->pool(), "inventory");
     const auto results =
         store.call(operation, 1, {{order, {{"a", quantity}}, {}}}, database_->deadline());
-    EXPECT_TRUE(results.ok()) << results.status();
+    EXPECT_OK(results);
     return results.ok() ? results->front().code : inventory::ResultCode::kProtocolViolation;
   }
   // Returns a timestamp strictly between all earlier and all later events.
@@ -453,9 +454,8 @@ TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
   for (int i = 0; i < 350; ++i) file += row("b" + std::to_string(i), 940, 1);
   std::vector<base::Progress> updates;
   std::istringstream input(file);
-  ASSERT_TRUE(import_file(input, file.size(), {}, database_->pool(), database_->clock(), {},
-                          [&](const base::Progress& progress) { updates.push_back(progress); })
-                  .ok());
+  ASSERT_OK(import_file(input, file.size(), {}, database_->pool(), database_->clock(), {},
+                        [&](const base::Progress& progress) { updates.push_back(progress); }));
   ASSERT_GE(updates.size(), 3u);
   for (size_t i = 1; i < updates.size(); ++i) EXPECT_GT(updates[i].done, updates[i - 1].done);
   EXPECT_EQ(updates.back().done, 350u);

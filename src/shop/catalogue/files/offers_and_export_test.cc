@@ -11,6 +11,7 @@
 #include "catalogue/import/samples.h"
 #include "catalogue/tables/table_source.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -85,7 +86,7 @@ class CatalogueFiles : public testing::Test {
           file += text;
           return absl::OkStatus();
         });
-    EXPECT_TRUE(books.ok()) << books.status();
+    EXPECT_OK(books);
     return file;
   }
 };

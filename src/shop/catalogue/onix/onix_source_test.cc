@@ -2,6 +2,7 @@
 
 #include "catalogue/onix/splitter.h"
 #include "catalogue/onix/test_feed.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue::onix_test {
 namespace {
@@ -30,7 +31,7 @@ TEST(OnixSource, DamagedProductIsNamedAndItsNeighboursAreRead) {
     SCOPED_TRACE(damaged.substr(0, 400));
     const Feed feed =
         read_feed(message(titled("First") + damaged + titled("<![CDATA[Last]]><!-- note -->")));
-    ASSERT_TRUE(feed.status.ok()) << feed.status;
+    ASSERT_OK(feed.status);
     ASSERT_EQ(feed.records.size(), 3u);
     EXPECT_EQ(feed.row(0).book.title, "First");
     EXPECT_TRUE(std::holds_alternative<RowProblem>(feed.records[1].content));

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/fakes/orchestrator/api_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -159,7 +160,7 @@ TEST_F(BookSearchTest, IncompleteMultilingualIndexDegradesOnlyForeignQueries) {
 TEST_F(BookSearchTest, NoMatchReturnsNearMissesAsSuggestions) {
   set_semantic_reply(reply_of({{"c", 0.25}, {"b", 0.22}}));
   const auto body = json::parse(get("/v1/books?q=sea&max_price=1").body);
-  ASSERT_TRUE(body.ok());
+  ASSERT_OK(body);
   EXPECT_TRUE(body->at("items").as_array().empty());
   EXPECT_TRUE(body->at("next_cursor").is_null());
   ASSERT_EQ(body->at("suggestions").as_array().size(), 2u);

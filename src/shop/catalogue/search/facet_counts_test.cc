@@ -5,6 +5,7 @@
 
 #include "catalogue/store.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -27,18 +28,18 @@ class FacetCountsTest : public testing::Test {
     const std::vector<Book> books = {book("a", "en", {"war", "sea"}, 900),
                                      book("b", "en", {"sea"}, 1'200),
                                      book("c", "de", {"sea"}, 2'600)};
-    ASSERT_TRUE(Store(database().pool()).upsert(books, deadline()).ok());
+    ASSERT_OK(Store(database().pool()).upsert(books, deadline()));
     sql("INSERT INTO inventory.stock (book_id, listed, initial) VALUES ('a', 5, 5), ('b', 0, 0)");
   }
   static TestDatabase& database() { return TestDatabase::shared(); }
   static base::Deadline deadline() { return database().deadline(); }
   static void sql(const std::string& text) {
     const auto rows = database().pool().query({text}, {}, deadline());
-    ASSERT_TRUE(rows.ok()) << rows.status();
+    ASSERT_OK(rows);
   }
   FacetCounts count(const Filters& filters) {
     const auto counts = counter().count(filters, deadline());
-    EXPECT_TRUE(counts.ok()) << counts.status();
+    EXPECT_OK(counts);
     return counts.value_or(FacetCounts());
   }
   FacetCounter& counter() {
@@ -71,7 +72,7 @@ TEST_F(FacetCountsTest, FacetIgnoresItsOwnFilter) {
 
 TEST_F(FacetCountsTest, CountAmongIsRestrictedToGivenBooks) {
   const auto counts = counter().count_among({"b", "c"}, {.language = "de"}, deadline());
-  ASSERT_TRUE(counts.ok()) << counts.status();
+  ASSERT_OK(counts);
   EXPECT_EQ(counts->total, 1);
   EXPECT_THAT(counts->languages, ElementsAre(Pair("de", 1), Pair("en", 1)));
   EXPECT_THAT(counts->subjects, ElementsAre(Pair("sea", 1)));
@@ -89,18 +90,17 @@ TEST_F(FacetCountsTest, CachesCountsPerFilterCombination) {
 TEST_F(FacetCountsTest, TimedOutCountCompletesInBackground) {
   {
     auto lease = database().pool().acquire(deadline());
-    ASSERT_TRUE(lease.ok()) << lease.status();
-    ASSERT_TRUE((*lease)
-                    ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
-                          "LOCK TABLE catalogue.book",
-                          deadline())
-                    .ok());
+    ASSERT_OK(lease);
+    ASSERT_OK(
+        (*lease)->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                      "LOCK TABLE catalogue.book",
+                      deadline()));
     EXPECT_FALSE(counter().count({}, deadline()).ok());
-    ASSERT_TRUE((*lease)->run("ROLLBACK", deadline()).ok());
+    ASSERT_OK((*lease)->run("ROLLBACK", deadline()));
   }
   threads_.stop();  // Waits for the background refresh.
   const auto cached = counter().count({}, base::Deadline::at(0));
-  ASSERT_TRUE(cached.ok()) << cached.status();
+  ASSERT_OK(cached);
   EXPECT_EQ(cached->total, 3);
 }
 

@@ -7,6 +7,7 @@
 
 #include "catalogue/store.h"
 #include "tests/fakes/postgres/test_database.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -46,13 +47,13 @@ class KeywordSearchTest : public testing::Test {
   }
   static void put(const std::vector<Book>& books) {
     Store store(TestDatabase::shared().pool());
-    ASSERT_TRUE(store.upsert(books, deadline()).ok());
+    ASSERT_OK(store.upsert(books, deadline()));
     const auto refreshed = store.refresh_vocabulary(deadline());
-    ASSERT_TRUE(refreshed.ok()) << refreshed;
+    ASSERT_OK(refreshed);
   }
   static void run(const char* sql) {
     const auto done = TestDatabase::shared().pool().query({sql}, {}, deadline());
-    ASSERT_TRUE(done.ok()) << done.status();
+    ASSERT_OK(done);
   }
   static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
   static KeywordSearch::Result search(const std::string& query, const Filters& filters = {}) {
@@ -261,10 +262,8 @@ TEST_F(KeywordSearchTest, FiltersApplyToTermAndIsbnMatches) {
 
 TEST_F(KeywordSearchTest, FindsNewBookBeforeVocabularyRefresh) {
   Store store(TestDatabase::shared().pool());
-  ASSERT_TRUE(store
-                  .upsert(std::vector<Book>{book("new", "Zweimal Quux", "Nemo", "de", "x", "y")},
-                          deadline())
-                  .ok());
+  ASSERT_OK(store.upsert(std::vector<Book>{book("new", "Zweimal Quux", "Nemo", "de", "x", "y")},
+                         deadline()));
   EXPECT_THAT(search_ids("quux"), ElementsAre("new"));
 }
 

@@ -2,6 +2,7 @@
 
 #include "catalogue/tables/test_tables.h"
 #include "spreadsheet/test_workbook.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -63,7 +64,7 @@ TEST(TableColumns, IgnoredPriceStatusOrStockColumnIsWarning) {
 TEST(TableColumns, MappingOverridesRecognisedNames) {
   const std::string file = "Laoseis mai\n\nKood;Nimi;Price;Müük\nk1;Kevade;4;9,50\n";
   const auto described = describe_table(file, {});
-  ASSERT_TRUE(described.ok());
+  ASSERT_OK(described);
   EXPECT_EQ(described->columns.at(1).examples, Fields{"Kevade"});
   EXPECT_NE(read_table(file).error.find("--map"), std::string::npos);
   SourceOptions options{.currency = "EUR",

@@ -6,6 +6,7 @@
 
 #include "gmock/gmock.h"
 #include "tests/fakes/checkout/runner_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -169,11 +170,10 @@ TEST_F(StatusByKeyTest, ReportsInProgressUntilLeaseExpires) {
 TEST_F(StatusByKeyTest, KeyOfChargedLostOrderCreatesNoOrder) {
   const std::string lost_id = "ord_00000000000000000000000001";
   postgres::Pool& pool = TestDatabase::shared().pool();
-  ASSERT_TRUE(pool.query({"INSERT INTO orders.lost_order VALUES ($1, true, $2, 'EUR', 940, '', "
-                          "'provider', '')"},
-                         {lost_id, postgres::Bytes{HmacKeys(platform_->key).idempotency(kKey)}},
-                         deadline())
-                  .ok());
+  ASSERT_OK(pool.query({"INSERT INTO orders.lost_order VALUES ($1, true, $2, 'EUR', 940, '', "
+                        "'provider', '')"},
+                       {lost_id, postgres::Bytes{HmacKeys(platform_->key).idempotency(kKey)}},
+                       deadline()));
   for (const Response& response : {checkout(), report()}) {
     EXPECT_EQ(response.status, 409);
     EXPECT_EQ(code(response), "order_lost");

@@ -6,6 +6,7 @@
 
 #include "gmock/gmock.h"
 #include "tests/fakes/checkout/runner_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -41,7 +42,7 @@ class ReviewTest : public RunnerTest {
         {.order_id = id_, .decision = decision, .revision = revision, .by = "ada", .note = "why"},
         [&](absl::StatusOr<ReviewResult> result) { promise.set_value(std::move(result)); });
     const auto result = promise.get_future().get();
-    EXPECT_TRUE(result.ok()) << result.status();
+    EXPECT_OK(result);
     return result.value_or(ReviewResult::kStale);
   }
   using Submit = decltype(FakeServices::Handlers::submit);
@@ -135,7 +136,7 @@ TEST_F(ReviewTest, RejectsStaleRevisionAndUnknownOrder) {
 // passes. Another orchestrator still submits the order.
 TEST_F(ReviewTest, ApprovedOrderIsSubmittedAfterCrashAndExpiry) {
   const auto order = platform_->orders.read_review(id_, deadline());
-  ASSERT_TRUE(order.ok()) << order.status();
+  ASSERT_OK(order);
   orders::ReviewDecision approved{.order_id = id_, .revision = order->revision};
   approved.to = State::kSubmitting;
   approved.by = "ada";

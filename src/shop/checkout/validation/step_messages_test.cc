@@ -5,6 +5,7 @@
 #include "gtest/gtest.h"
 #include "json/json.h"
 #include "rpc/call_context.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -92,7 +93,7 @@ TEST(StepMessages, SuggestionsAreConvertedToJson) {
   StepOutputs outputs;
   EXPECT_EQ(read_suggest(reply, outputs).kind, Kind::kPassed);
   const auto parsed = json::parse(outputs.suggestions_json);
-  ASSERT_TRUE(parsed.ok()) << parsed.status();
+  ASSERT_OK(parsed);
   EXPECT_EQ(parsed->as_array().at(0).at("title").as_string(), "\"Emma\"");
 }
 

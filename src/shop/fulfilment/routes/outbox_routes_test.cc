@@ -4,6 +4,7 @@
 #include "outbox/change_feed.h"
 #include "outbox/store.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -26,9 +27,8 @@ class OutboxRoutes : public ApiTest {
   std::string complete_order() {
     const std::string id = id_of(checkout(cart()));
     project(id, orders::State::kCompleted);
-    EXPECT_TRUE(outbox::dispatch_changes(TestDatabase::shared().pool(), /*sends_mail=*/false,
-                                         TestDatabase::shared().deadline())
-                    .ok());
+    EXPECT_OK(outbox::dispatch_changes(TestDatabase::shared().pool(), /*sends_mail=*/false,
+                                       TestDatabase::shared().deadline()));
     return id;
   }
   static std::string text_of(const json::Value& value) { return std::string(value.as_string()); }
@@ -77,9 +77,8 @@ TEST_F(OutboxRoutes, DamagedMessageIsListedWithItsColumn) {
 }
 
 TEST_F(OutboxRoutes, OrderLinkIsShownOnlyInKeptMail) {
-  ASSERT_TRUE(outbox::queue_order_link(TestDatabase::shared().pool(), {complete_order()},
-                                       TestDatabase::shared().deadline())
-                  .ok());
+  ASSERT_OK(outbox::queue_order_link(TestDatabase::shared().pool(), {complete_order()},
+                                     TestDatabase::shared().deadline()));
   EXPECT_THAT(text_of(admin(200, "GET", "/messages/2").at("text")),
               testing::HasSubstr("#link=REDACTED"));
   sql("UPDATE orders.message SET status = 'kept'");

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -28,7 +29,7 @@ class CardBudget : public OrdersStore {
   static CardDecision reserve(const LeasedOrder& order, const CardAttemptKeys& keys) {
     const auto decision =
         reserve_card_attempt(database().pool(), order, keys, kCardsMax, deadline());
-    EXPECT_TRUE(decision.ok()) << decision.status();
+    EXPECT_OK(decision);
     return decision.value_or(CardDecision{Kind::kPending});
   }
   Try try_card(const std::string& card, const std::string& client = "client",
@@ -141,7 +142,7 @@ TEST_F(CardBudget, ReleasedAttemptsDoNotCount) {
   for (size_t card = 0; card < 2 * kCardsMax; ++card) {
     const Try attempt = try_card(std::to_string(card));
     ASSERT_EQ(attempt.decision.kind, Kind::kAllowed) << card;
-    ASSERT_TRUE(release_card_attempt(database().pool(), attempt.order, deadline()).ok());
+    ASSERT_OK(release_card_attempt(database().pool(), attempt.order, deadline()));
   }
 }
 
@@ -160,12 +161,12 @@ TEST_F(CardBudget, CardsThatResembleKnownCardCannotSearchForItsCheck) {
 TEST_F(CardBudget, CardIsKnownOnlyForItsBuyerAndForThirtyDays) {
   end(try_card("mine", "home").order, "completed");
   now_ms_ += 29 * 24 * kHourMs;
-  ASSERT_TRUE(delete_old_card_attempts(database().pool(), now_ms_, deadline()).ok());
+  ASSERT_OK(delete_old_card_attempts(database().pool(), now_ms_, deadline()));
   fill_budget("failed");
   EXPECT_EQ(try_card("mine", "client", "b").decision.kind, Kind::kExhausted);
   EXPECT_EQ(try_card("mine").decision.kind, Kind::kKnown);
   now_ms_ += 2 * 24 * kHourMs;
-  ASSERT_TRUE(delete_old_card_attempts(database().pool(), now_ms_, deadline()).ok());
+  ASSERT_OK(delete_old_card_attempts(database().pool(), now_ms_, deadline()));
   EXPECT_EQ(try_card("mine").decision.kind, Kind::kAllowed);
 }
 

@@ -4,6 +4,7 @@
 
 #include "postgres/listener.h"
 #include "tests/fakes/orders/store_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orders {
 namespace {
@@ -173,7 +174,7 @@ TEST_F(AwaitingOrders, PollThatClockJumpPostponedIsDueAgain) {
   reschedule(lease().at(0));
   sql("UPDATE orders.orders SET payment_due_at = now() + interval '1 hour', "
       "lease_until = now() + interval '1 hour'");
-  ASSERT_TRUE(trim_payment_backlog(pool(), 10, deadline()).ok());
+  ASSERT_OK(trim_payment_backlog(pool(), 10, deadline()));
   EXPECT_EQ(lease().size(), 1u);
 }
 

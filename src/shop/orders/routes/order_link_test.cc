@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "tests/fakes/orchestrator/buyer_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -84,7 +85,7 @@ TEST_F(OrderLinkTest, ResponseDoesNotWaitForLookup) {
                   202);
         return status;
       });
-  ASSERT_TRUE(locked.ok()) << locked;
+  ASSERT_OK(locked);
   while (links_for(ada_) == 0) std::this_thread::yield();
 }
 

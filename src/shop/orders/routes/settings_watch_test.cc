@@ -9,6 +9,7 @@
 #include "base/deadline.h"
 #include "base/file.h"
 #include "selling/settings/settings_file.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_routes {
 namespace {
@@ -25,8 +26,8 @@ class SettingsWatchTest : public ::testing::Test {
     fs::create_directories(version);
     const std::string text = absl::StrReplaceAll(selling::example_files().at("shop.toml"),
                                                  {{"Example Books GmbH", seller}});
-    ASSERT_TRUE(base::write_file(version / "shop.toml", text, {.durable = false}).ok());
-    ASSERT_TRUE(base::write_file(version / "terms.en.md", terms, {.durable = false}).ok());
+    ASSERT_OK(base::write_file(version / "shop.toml", text, {.durable = false}));
+    ASSERT_OK(base::write_file(version / "terms.en.md", terms, {.durable = false}));
     fs::create_symlink(version, folder_ / "next");
     fs::rename(folder_ / "next", folder_ / "data");
   }

@@ -1,8 +1,10 @@
 // Client for the admin API. The session is an HttpOnly cookie. Every request also carries the
 // Bookstore-Console header, which the server requires on changes as protection against cross-site
 // request forgery.
-import { withBase } from '../shared/site';
 import type { Schema } from '../shared/schema';
+import { withBase } from '../shared/site';
+
+export type Order = Schema<'OperatorOrder'>;
 
 // An error response. `code` is its problem code, and `errors` are the invalid fields.
 export class ApiError extends Error {

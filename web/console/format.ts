@@ -1,5 +1,6 @@
-// Formats counts, times and durations for the console. Times are in the shop's time zone.
+// Formats numbers, times, durations and book conditions. Times are in the shop's time zone.
 import { TZDate } from '@date-fns/tz';
+import type { Schema } from '../shared/schema';
 import { TIME_ZONE } from '../shared/time_zone';
 
 const counts = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
@@ -37,3 +38,19 @@ export function duration(ms: number): string {
   if (ms < 172_800_000) return `${Math.floor(ms / 3_600_000)} h`;
   return `${Math.floor(ms / 86_400_000)} days`;
 }
+
+export const CONDITIONS: Record<Schema<'Condition'>, string> = {
+  new: 'New',
+  like_new: 'Used, like new',
+  very_good: 'Used, very good',
+  good: 'Used, good',
+  acceptable: 'Used, acceptable',
+  poor: 'Used, poor',
+  used: 'Used',
+};
+
+// Returns " (used, good)" for a used copy and '' for a new book, to follow its title.
+export const conditionSuffix = (condition: Schema<'Condition'> = 'new') =>
+  condition === 'new' ? '' : ` (${CONDITIONS[condition].toLowerCase()})`;
+
+export const percent = (basisPoints: number) => `${Math.round(basisPoints * 10) / 1000}%`;

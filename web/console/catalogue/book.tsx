@@ -2,17 +2,15 @@
 import { useState } from 'react';
 import { money } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
-import { fetchJson, errorMessage } from '../api';
-import { conditionSuffix, usedCopyOf, type BookRecord } from './book_fields';
-import { BOOKS, BookForm, mayCloseForm } from './book_form';
-import { plural } from '../format';
+import { errorMessage, fetchJson } from '../api';
+import { BOOKS, catalogueCurrency, type BookRecord } from '../books';
+import { conditionSuffix, plural } from '../format';
 import { useResource } from '../requests';
+import { usedCopyOf } from './book_fields';
+import { BookForm } from './book_form';
+import { mayCloseForm } from './leave_confirmation';
 
-const NO_CACHE = { cache: 'no-store' } as const;
 const EXCLUSIONS = '/admin/v1/suggestions/exclusions';
-export const readBook = (id: string) => fetchJson<BookRecord>(`${BOOKS}/${encodeURIComponent(id)}`);
-const list = (query: string) =>
-  fetchJson<Schema<'BookPage'>>(`/v1/books?${query}`, NO_CACHE).then(({ items }) => items);
 export const nameOf = (book: BookRecord) => book.title + conditionSuffix(book.condition);
 const offerOf = ({ price, available = 0 }: BookRecord) =>
   `${money(price)}, ${available > 0 ? `${plural(available, 'copy', 'copies')} for sale` : 'sold out'}`;
@@ -98,24 +96,6 @@ function StoredBook({ id, onDone, onCopy }: EditorEvents & { id: string }) {
     </>
   );
 }
-
-// Searches by keywords or ISBN, then falls back to a lookup by book id.
-export async function findBooks(text: string): Promise<BookRecord[]> {
-  const items = await list(`mode=keyword&limit=20&q=${encodeURIComponent(text)}`);
-  return items.length > 0
-    ? items
-    : readBook(text).then(
-        (book) => [book],
-        () => [],
-      );
-}
-
-// Returns the currency of the catalogue's first book, or '' if there is none.
-export const catalogueCurrency = () =>
-  list('limit=1').then(
-    ([first]) => first?.price.currency ?? '',
-    () => '',
-  );
 
 export const emptyBook = async (): Promise<BookRecord> => ({
   title: '',

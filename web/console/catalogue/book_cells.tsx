@@ -5,11 +5,11 @@ import { Cover } from '../../shared/cover';
 import { money, plain } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
 import { InputError, errorMessage, fetchJson, renewSession } from '../api';
-import { nameOf, readBook, savedMessage } from './book';
-import { minorUnits, narrow, type BookRecord } from './book_fields';
-import { BOOKS, saveBook } from './book_form';
+import { BOOKS, readBook, saveBook, type BookRecord } from '../books';
 import type { ReportOutcome } from '../outcome';
+import { minorUnits, narrow } from '../parse';
 import { useHasScope } from '../session';
+import { nameOf, savedMessage } from './book';
 
 export interface CellProps {
   item: Schema<'StockedBook'>;

@@ -1,19 +1,11 @@
 // Converts between a book of the admin API and the texts of the editor's form. Has no side effects.
-import { decimalsOf, plain } from '../../shared/money';
+import { plain } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
+import type { BookRecord } from '../books';
+import { minorUnits, narrow } from '../parse';
 
-export type BookRecord = Schema<'BookRecord'>;
 export type Contributor = Schema<'Contributor'>;
 
-export const CONDITIONS: Record<Schema<'Condition'>, string> = {
-  new: 'New',
-  like_new: 'Used, like new',
-  very_good: 'Used, very good',
-  good: 'Used, good',
-  acceptable: 'Used, acceptable',
-  poor: 'Used, poor',
-  used: 'Used',
-};
 export const BINDINGS: Record<Schema<'Binding'> | '', string> = {
   '': 'Unknown',
   hardcover: 'Hardcover',
@@ -40,10 +32,6 @@ export const ROLES: Record<Schema<'ContributorRole'>, string> = {
   narrator: 'Narrator',
   other: 'Other',
 };
-
-// Returns " (used, good)" for a used copy and '' for a new book, to follow its title.
-export const conditionSuffix = (condition: Schema<'Condition'> = 'new') =>
-  condition === 'new' ? '' : ` (${CONDITIONS[condition].toLowerCase()})`;
 
 const TEXTS = [
   'id',
@@ -96,17 +84,7 @@ export function textsOf(book: BookRecord): Texts {
   };
 }
 
-// Input methods produce full-width digits, letters and punctuation.
-export const narrow = (text: string) => text.normalize('NFKC').replace('−', '-').trim();
-
 export const currencyOf = (texts: Texts) => narrow(texts['price/currency']).toUpperCase();
-
-// Parses "12", "12.5" or "12,50". Returns null for thousands separators, which could be mistaken for decimals.
-export function minorUnits(text: string, currency: string): number | null {
-  const [, whole, fraction = ''] = /^(\d{1,12})(?:[.,](\d+))?$/.exec(narrow(text)) ?? [];
-  const decimals = decimalsOf(currency);
-  return whole === undefined || fraction.length > decimals ? null : Number(whole + fraction.padEnd(decimals, '0'));
-}
 
 // Returns the book to send, and the numbers that could not be read. The server validates everything else.
 export function recordOf(texts: Texts, contributors: Contributor[]): { book: BookRecord; errors: FieldErrors } {

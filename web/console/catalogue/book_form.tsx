@@ -1,78 +1,23 @@
 // The form with every field of a book. It adds the book if it has no revision, and replaces it otherwise.
-import { useEffect, useId, useRef, useState, type FormEvent, type ReactNode } from 'react';
-import { ApiError, errorMessage, fetchJson } from '../api';
+import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
+import { ApiError, errorMessage } from '../api';
+import { saveBook, type BookRecord } from '../books';
+import { Checkbox } from '../components';
+import { Field, type FieldOptions } from '../field';
+import { CONDITIONS } from '../format';
 import {
   AVAILABILITIES,
   BINDINGS,
-  CONDITIONS,
   ROLES,
   currencyOf,
   fieldErrorsOf,
   recordOf,
   textsOf,
-  type BookRecord,
   type Contributor,
   type FieldErrors,
   type FieldName,
 } from './book_fields';
-import { Checkbox } from '../components';
-
-export const BOOKS = '/admin/v1/books';
-const SAVE_TIMEOUT_MS = 45_000; // Saving also rebuilds the search vocabulary.
-
-const options = (names: Record<string, string>) =>
-  Object.entries(names).map(([value, name]) => (
-    <option key={value} value={value}>
-      {name}
-    </option>
-  ));
-
-export interface FieldOptions {
-  hint?: string;
-  type?: 'date';
-  choices?: Record<string, string>;
-  rows?: number;
-  wide?: boolean;
-  inputMode?: 'decimal' | 'numeric' | 'url';
-}
-
-export function Field({
-  label,
-  value,
-  error,
-  onChange,
-  hint,
-  type,
-  choices,
-  rows,
-  wide,
-  inputMode,
-}: FieldOptions & { label: string; value: string; error?: string; onChange: (value: string) => void }) {
-  const id = useId();
-  const control = {
-    id,
-    value,
-    'aria-invalid': error !== undefined,
-    'aria-describedby': `${id}-help`,
-    autoComplete: 'off',
-    onChange: (event: { target: { value: string } }) => onChange(event.target.value),
-  };
-  return (
-    <div className={wide ? 'field wide' : 'field'}>
-      <label htmlFor={id}>{label}</label>
-      {choices ? (
-        <select {...control}>{options(choices)}</select>
-      ) : rows ? (
-        <textarea {...control} rows={rows} dir="auto" />
-      ) : (
-        <input {...control} type={type} inputMode={inputMode} dir="auto" />
-      )}
-      <span id={`${id}-help`} className={error ? 'error' : 'hint'}>
-        {error ?? hint}
-      </span>
-    </div>
-  );
-}
+import { useLeaveConfirmation } from './leave_confirmation';
 
 function Contributors({
   people,
@@ -148,39 +93,6 @@ const ProtectedFields = ({
     </div>
   </fieldset>
 );
-
-export function saveBook(book: BookRecord, original: BookRecord) {
-  const request = { body: JSON.stringify(book), headers: { 'Content-Type': 'application/json' } };
-  if (original.revision === undefined)
-    return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);
-  return fetchJson<BookRecord>(
-    `${BOOKS}/${original.id}`,
-    { ...request, method: 'PUT', headers: { ...request.headers, 'If-Match': `"${original.revision}"` } },
-    SAVE_TIMEOUT_MS,
-  );
-}
-
-// Returns true if the open form has no unsaved input, or the operator agrees to discard it.
-export const mayCloseForm = () =>
-  !document.querySelector('.book-form[data-unsaved=true]') || confirm('Discard your unsaved changes to this book?');
-
-// Requires a confirmation before a link, a reload or closing the tab discards the input.
-function useLeaveConfirmation(unsaved: boolean) {
-  useEffect(() => {
-    if (!unsaved) return undefined;
-    const listeners = new AbortController();
-    const listening = { capture: true, signal: listeners.signal };
-    addEventListener('beforeunload', (event) => event.preventDefault(), listening);
-    addEventListener(
-      'click',
-      (event) => {
-        if ((event.target as Element).closest('a[href^="/"]') && !mayCloseForm()) event.preventDefault();
-      },
-      listening,
-    );
-    return () => listeners.abort();
-  }, [unsaved]);
-}
 
 // Holds the form's values and saves them. A failed save keeps them.
 function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) {

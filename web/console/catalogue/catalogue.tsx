@@ -2,13 +2,15 @@
 import { useEffect, useRef, useState } from 'react';
 import { navigate } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
-import { BookEditor, emptyBook, type EditedBook } from './book';
-import { BOOKS, Field, mayCloseForm } from './book_form';
-import { BookTable } from './book_table';
+import { BOOKS } from '../books';
 import { LoadError } from '../components';
+import { Field } from '../field';
 import { useOutcome } from '../outcome';
 import { onFields, useFilters, useResource } from '../requests';
 import { NeedsScope } from '../session';
+import { BookEditor, emptyBook, type EditedBook } from './book';
+import { BookTable } from './book_table';
+import { mayCloseForm } from './leave_confirmation';
 
 function Filters({
   filter,

@@ -1,10 +1,10 @@
 // The forms that correct a paid order: its recipient and e-mail address, and a shipment's tracking data.
 import { useState } from 'react';
-import type { Order } from '../orders/action_effects';
-import { Field } from '../catalogue/book_form';
+import type { Order } from '../api';
+import { Field } from '../field';
 import { SubmissionForm, useSubmission } from '../submission';
+import type { ActionProps } from './action_buttons';
 import type { Texts } from './form_values';
-import type { ActionProps } from './refunds';
 import type { Shipment } from './types';
 
 type FormProps = ActionProps & { onClose: () => void };

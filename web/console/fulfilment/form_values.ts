@@ -1,7 +1,7 @@
 // Converts the texts of the shipment and refund forms to requests. Has no side effects.
 import { plain } from '../../shared/money';
-import { minorUnits, narrow } from '../catalogue/book_fields';
 import { isoDay } from '../format';
+import { minorUnits, narrow } from '../parse';
 
 // Texts and error messages by the name of the field.
 export type Texts = Record<string, string>;

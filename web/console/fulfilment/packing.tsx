@@ -1,12 +1,11 @@
 // Packing page: the paid orders with books to ship, express first, and their printable documents.
 import { useRef, useState } from 'react';
+import { orderNumber } from '../../shared/order_number';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import { withBase } from '../../shared/site';
-import { orderNumber } from '../../shared/order_number';
-import { conditionSuffix } from '../catalogue/book_fields';
 import { Checkbox, LoadError, StatusIcon } from '../components';
-import { date } from '../format';
+import { conditionSuffix, date } from '../format';
 import { useOutcome, type ReportOutcome } from '../outcome';
 import { usePages } from '../requests';
 import { NeedsScope, useHasScope } from '../session';

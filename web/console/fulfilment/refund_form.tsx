@@ -3,151 +3,15 @@
 import { useState } from 'react';
 import { money, plain } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
-import { Field } from '../catalogue/book_form';
-import { Checkbox, RadioGroup } from '../components';
+import { RadioGroup } from '../components';
+import { Field } from '../field';
 import type { ReportOutcome } from '../outcome';
 import { SubmissionForm, useSubmission } from '../submission';
-import { quantityError, readAmount, readQuantities, type Texts } from './form_values';
+import { Selection, selectionOf, type Values } from './refund_selection';
 import type { Fulfilment, UnmatchedRefund } from './types';
 
 const KINDS = { all: 'Everything', lines: 'Some books', amount: 'An amount' };
 const DISPUTED = { yes: 'Yes, deduct it', no: 'No, about something else' };
-
-interface Values {
-  kind: string;
-  quantities: Texts;
-  notRestocked: Record<string, boolean>;
-  restockAll: boolean;
-  delivery: boolean;
-  amount: string;
-  bookId: string;
-  disputed: string;
-  reason: string;
-}
-
-const rowsOf = ({ lines }: Fulfilment) =>
-  lines
-    .flatMap(({ book_id, title, to_ship, returnable }) => [
-      { name: `unshipped ${book_id}`, book_id, title, available: to_ship, returned: false },
-      { name: `returned ${book_id}`, book_id, title, available: returnable, returned: true },
-    ])
-    .filter(({ available }) => available > 0);
-
-const readLines = (fulfilment: Fulfilment, { quantities }: Values) =>
-  readQuantities(rowsOf(fulfilment), ({ name }) => quantities[name] ?? '');
-
-// Returns the part of the request that selects what is refunded, and the fields that could not be read.
-function selectionOf(fulfilment: Fulfilment, values: Values): { errors: Texts; [field: string]: unknown } {
-  if (values.kind === 'all') return { all: true, restock: values.restockAll, errors: {} };
-  if (values.kind === 'amount')
-    return { ...readAmount(values.amount, fulfilment.paid.currency), book_id: values.bookId || undefined };
-  const { chosen, errors } = readLines(fulfilment, values);
-  // The API accepts each book once per request.
-  const repeated = chosen.find(({ book_id }, i) => chosen[i - 1]?.book_id === book_id);
-  if (repeated) errors[repeated.name] = 'Refund the returned and the unshipped copies of a book in two steps.';
-  const lines = chosen.map(({ name, book_id, quantity, returned }) => ({
-    book_id,
-    quantity,
-    returned,
-    restock: !values.notRestocked[name],
-  }));
-  return {
-    lines: lines.length > 0 ? lines : undefined,
-    delivery: (values.delivery && fulfilment.delivery_refundable.minor > 0) || undefined,
-    errors,
-  };
-}
-
-interface FieldsProps {
-  fulfilment: Fulfilment;
-  unmatched?: UnmatchedRefund;
-  values: Values;
-  errors: Texts;
-  change: (part: Partial<Values>) => void;
-}
-
-function LineFields({ fulfilment, values, errors, change }: FieldsProps) {
-  const { chosen } = readLines(fulfilment, values);
-  return (
-    <>
-      <div className="quantities">
-        {rowsOf(fulfilment).map((row) => (
-          <div key={row.name} role="group" aria-label={`${row.title}, ${row.returned ? 'returned' : 'not shipped'}`}>
-            <Field
-              label={`${row.title}, ${row.returned ? 'returned' : 'not shipped'}`}
-              value={values.quantities[row.name] ?? ''}
-              error={quantityError(errors, row, chosen)}
-              inputMode="numeric"
-              hint={`of ${row.available}`}
-              onChange={(text) => change({ quantities: { ...values.quantities, [row.name]: text } })}
-            />
-            <Checkbox
-              checked={!values.notRestocked[row.name]}
-              onChange={(restock) => change({ notRestocked: { ...values.notRestocked, [row.name]: !restock } })}
-            >
-              Put back in stock
-            </Checkbox>
-          </div>
-        ))}
-      </div>
-      {fulfilment.delivery_refundable.minor > 0 && (
-        <Checkbox checked={values.delivery} onChange={(delivery) => change({ delivery })}>
-          Refund the delivery, {money(fulfilment.delivery_refundable)}
-        </Checkbox>
-      )}
-    </>
-  );
-}
-
-function AmountFields({ fulfilment: { refundable, lines }, unmatched, values, errors, change }: FieldsProps) {
-  const books = { '': 'The whole order', ...Object.fromEntries(lines.map(({ book_id, title }) => [book_id, title])) };
-  const limit = lines.find(({ book_id }) => book_id === values.bookId)?.refundable ?? refundable;
-  return (
-    <div className="book-fields">
-      {!unmatched && (
-        <Field
-          label={`Amount in ${refundable.currency}`}
-          value={values.amount}
-          error={errors['/amount']}
-          wide
-          inputMode="decimal"
-          hint={`At most ${money(limit)}.`}
-          onChange={(amount) => change({ amount })}
-        />
-      )}
-      <Field
-        label="For"
-        value={values.bookId}
-        choices={books}
-        wide
-        onChange={(bookId) => change({ bookId })}
-        hint="A later refund of this is lower by the amount. Stock and the books to ship do not change."
-      />
-    </div>
-  );
-}
-
-function Selection(props: FieldsProps) {
-  const {
-    fulfilment: { refundable },
-    unmatched,
-    values,
-    change,
-  } = props;
-  if (values.kind === 'lines') return <LineFields {...props} />;
-  if (values.kind === 'amount') return <AmountFields {...props} />;
-  return (
-    <div>
-      <p>
-        {!unmatched && `Refunds the remaining ${money(refundable)}. `}Shipped books count as returned, and the others
-        will not be shipped.
-      </p>
-      <Checkbox checked={values.restockAll} onChange={(restockAll) => change({ restockAll })}>
-        Put the books back in stock
-      </Checkbox>
-    </div>
-  );
-}
 
 function initialValues({ shipments, withdrawals, refundable }: Fulfilment, unmatched?: UnmatchedRefund): Values {
   const values = {

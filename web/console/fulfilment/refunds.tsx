@@ -1,12 +1,11 @@
 // An order's refunds, with the actions on failed, unknown and unmatched ones (docs/protocol.md B3, B4).
-import { useRef, useState, type ReactNode } from 'react';
+import { useRef, useState } from 'react';
 import { money } from '../../shared/money';
 import { StatusIcon } from '../components';
 import { date } from '../format';
-import type { ReportOutcome } from '../outcome';
-import { useHasScope } from '../session';
-import { useSubmission } from '../submission';
+import { ActionButtons, type ActionProps } from './action_buttons';
 import { RefundForm } from './refund_form';
+import { hasOpenDispute, titleOf } from './selectors';
 import type { Fulfilment, Refund, UnmatchedRefund } from './types';
 
 const STATUSES: Record<Refund['status'], string> = {
@@ -25,56 +24,6 @@ const ADVICE: Partial<Record<Refund['status'], string>> = {
 };
 
 const CANCELED_BY_CUSTOMER = 'canceled_by_customer';
-
-export interface ActionProps {
-  fulfilment: Fulfilment;
-  report: ReportOutcome;
-}
-interface Action {
-  name: string;
-  path: string;
-  fields?: object;
-  question?: string;
-  done: string;
-}
-
-// Buttons for changes that need no input. They are hidden if the token cannot change orders.
-export function ActionButtons({
-  fulfilment: { version },
-  report,
-  actions,
-  children,
-}: ActionProps & { actions: Action[]; children?: ReactNode }) {
-  const { submit, failure, busy } = useSubmission(report);
-  const run = async ({ path, fields, question, done }: Action) => {
-    if (busy || (question && !confirm(question))) return;
-    if (await submit(`/admin/v1/${path}`, { version, ...fields })) report(done);
-  };
-  return (
-    useHasScope('orders') && (
-      <>
-        <div className="actions">
-          {children}
-          {actions.map((action, i) => (
-            <button key={i} className="button second" aria-disabled={busy} onClick={() => run(action)}>
-              {action.name}
-            </button>
-          ))}
-        </div>
-        {failure.message && (
-          <p className="action-error" role="alert">
-            {failure.message}
-          </p>
-        )}
-      </>
-    )
-  );
-}
-
-export const titleOf = ({ lines }: Fulfilment, bookId: string) =>
-  lines.find(({ book_id }) => book_id === bookId)?.title ?? bookId;
-
-export const hasOpenDispute = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status === 'open');
 
 const owedOf = ({ amount, charged_back }: Refund) => ({ ...amount, minor: amount.minor - charged_back.minor });
 

@@ -1,13 +1,13 @@
 // The form that records a shipment of all or some of an order's remaining books.
 import { useState } from 'react';
-import { Field } from '../catalogue/book_form';
+import { orderNumber } from '../../shared/order_number';
 import { Checkbox } from '../components';
+import { Field } from '../field';
 import { plural } from '../format';
 import type { ReportOutcome } from '../outcome';
 import { SubmissionForm, useSubmission } from '../submission';
 import { quantityError, readQuantities, trackingUrlFor, type Texts, type Tracking } from './form_values';
 import type { Line } from './types';
-import { orderNumber } from '../../shared/order_number';
 
 const STORAGE_KEY = 'bookstore-console-tracking';
 

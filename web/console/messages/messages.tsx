@@ -1,7 +1,7 @@
 // Messages page: e-mails to customers, webhook deliveries and webhook endpoints.
 import type { Schema } from '../../shared/schema';
 import { fetchJson } from '../api';
-import { Field } from '../catalogue/book_form';
+import { Field } from '../field';
 import { plural } from '../format';
 import { useChange, useFilters, usePages } from '../requests';
 import { useHasScope } from '../session';

@@ -2,8 +2,8 @@
 import { useState } from 'react';
 import type { Schema } from '../../shared/schema';
 import { errorMessage, fetchJson } from '../api';
-import { Field } from '../catalogue/book_form';
 import { LoadError, StatusIcon } from '../components';
+import { Field } from '../field';
 import { day } from '../format';
 import { useOutcome, type ReportOutcome } from '../outcome';
 import { useResource } from '../requests';

@@ -3,11 +3,11 @@
 // (admin_commands.cc). Has no side effects.
 import { money } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
+import type { Order } from '../api';
 import { plural } from '../format';
 
 export type ListedOrder = Schema<'ListedOrder'>;
 export type Address = Schema<'BillingAddress'>;
-export type Order = Schema<'OperatorOrder'>;
 export interface OrderAction {
   action: 'approve' | 'decline' | 'retry' | 'abort' | 'resolve';
   name: string;

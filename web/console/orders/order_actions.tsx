@@ -1,9 +1,9 @@
 // Operator actions on an order that is in review, awaits its payment or needs attention.
 import { useState } from 'react';
-import { fetchJson, errorMessage } from '../api';
-import { actionsFor, type OrderAction, type Order } from './action_effects';
+import { errorMessage, fetchJson, type Order } from '../api';
 import { onFields } from '../requests';
 import { NeedsScope } from '../session';
+import { actionsFor, type OrderAction } from './action_effects';
 
 const EFFECTS = { money: 'Payment', stock: 'Stock', customer: 'Customer', afterwards: 'Afterwards' } as const;
 

@@ -1,6 +1,5 @@
 // An order's fraud scores with their largest contributions, its label, and the forms that act on it.
-import { fetchJson } from '../api';
-import type { Order } from './action_effects';
+import { fetchJson, type Order } from '../api';
 import { DamageMark } from '../components';
 import { day } from '../format';
 import { LabelForm, ListForm } from '../fraud/fraud_forms';

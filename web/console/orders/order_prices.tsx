@@ -1,8 +1,7 @@
 // The parts of an order's total, and its payment.
 import { money, type Money } from '../../shared/money';
-import type { Order } from './action_effects';
-import { date } from '../format';
-import { percent } from '../vouchers/voucher_fields';
+import type { Order } from '../api';
+import { date, percent } from '../format';
 
 const PROVIDERS: Record<string, string> = { sandbox: 'Sandbox (no real money)', stripe: 'Stripe' };
 

@@ -1,12 +1,12 @@
 // Summary of an order: state, lines, price, payment, customer and addresses.
 import { money } from '../../shared/money';
-import type { Address, Order } from './action_effects';
-import { conditionSuffix } from '../catalogue/book_fields';
-import { date } from '../format';
+import type { Order } from '../api';
+import { conditionSuffix, date } from '../format';
 import type { Fulfilment } from '../fulfilment/types';
-import { OrderPrices, PaymentProvider, PaymentResolution, PayUntil } from './order_prices';
-import { statusText } from './order_status';
 import { useResource } from '../requests';
+import type { Address } from './action_effects';
+import { OrderPrices, PayUntil, PaymentProvider, PaymentResolution } from './order_prices';
+import { statusText } from './order_status';
 
 const formatAddress = ({ line1, line2, postal_code, city, region, country }: Address) =>
   [line1, line2, postal_code, city, region, country].filter(Boolean).join(', ');

@@ -1,19 +1,20 @@
 // Orders page: lists the orders that need attention or review, those that await payment, and all orders.
 import { useState } from 'react';
 import { money } from '../../shared/money';
+import { orderNumber } from '../../shared/order_number';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
-import { orderNumber } from '../../shared/order_number';
-import { reviewTitle, attentionDetails, attentionTitle, type ListedOrder, type Order } from './action_effects';
+import type { Order } from '../api';
+import { LoadError } from '../components';
+import { conditionSuffix, date, duration } from '../format';
+import { SalesExport } from '../fulfilment/sales';
+import { usePages, useResource } from '../requests';
+import { attentionDetails, attentionTitle, reviewTitle, type ListedOrder } from './action_effects';
+import { AllOrders } from './all_orders';
 import { OrderActions } from './order_actions';
 import { ReviewReasons } from './order_fraud';
 import { PayUntil } from './order_prices';
 import { OrderSearch } from './order_search';
-import { conditionSuffix } from '../catalogue/book_fields';
-import { LoadError } from '../components';
-import { date, duration } from '../format';
-import { AllOrders, SalesExport } from '../fulfilment/sales';
-import { usePages, useResource } from '../requests';
 
 function OrderDetails({ order }: { order: Order }) {
   const { customer, billing_address, review } = order.operator;

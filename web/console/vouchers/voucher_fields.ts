@@ -1,8 +1,8 @@
 // Converts between a voucher of the admin API and the texts of its form. Has no side effects.
 import { money, plain } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
-import { minorUnits, narrow } from '../catalogue/book_fields';
-import { isoDay, startOfDay } from '../format';
+import { isoDay, percent, startOfDay } from '../format';
+import { minorUnits, narrow } from '../parse';
 
 export type Voucher = Schema<'Voucher'>;
 export type VoucherInput = Schema<'VoucherInput'>;
@@ -12,7 +12,6 @@ export type ExcludedBook = Schema<'ExcludedBook'>;
 export type Texts = Record<'code' | 'kind' | 'value' | 'currency' | 'minimum' | 'lastDay' | 'usesMax', string>;
 export type FieldErrors = Partial<Record<keyof Texts | 'books', string>>;
 
-export const percent = (basisPoints: number) => `${Math.round(basisPoints * 10) / 1000}%`;
 export const discountOf = ({ amount, percentage_basis_points = 0 }: Voucher) =>
   amount ? money(amount) : percent(percentage_basis_points);
 

@@ -3,7 +3,7 @@ import { useRef, useState } from 'react';
 import { money } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
 import { fetchJson } from '../api';
-import { catalogueCurrency } from '../catalogue/book';
+import { catalogueCurrency } from '../books';
 import { DamageMark } from '../components';
 import { count, day, plural } from '../format';
 import { onFields, useChange, usePages } from '../requests';

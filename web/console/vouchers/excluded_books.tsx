@@ -1,0 +1,101 @@
+// The books that a voucher does not apply to, and the search that adds one.
+import { useRef, useState } from 'react';
+import { errorMessage } from '../api';
+import { findBooks, type BookRecord } from '../books';
+import { Field } from '../field';
+import { conditionSuffix } from '../format';
+import type { ExcludedBook } from './voucher_fields';
+
+export function ExcludedBooks({
+  books,
+  error,
+  onChange,
+}: {
+  books: ExcludedBook[];
+  error?: string;
+  onChange: (books: ExcludedBook[]) => void;
+}) {
+  const [text, setText] = useState('');
+  const [{ found = [], message = '' }, setResult] = useState<{ found?: BookRecord[]; message?: string }>({});
+  const latest = useRef(0);
+  const fieldset = useRef<HTMLFieldSetElement>(null);
+  const search = async () => {
+    const request = ++latest.current;
+    const result = !text.trim()
+      ? {}
+      : await findBooks(text.trim()).then(
+          (matches) => ({ found: matches, message: matches.length === 0 ? `No book matches “${text.trim()}”.` : '' }),
+          (failure) => ({ message: errorMessage(failure) }),
+        );
+    if (request === latest.current) setResult(result);
+  };
+  // The pressed button disappears, so the focus returns to the search field.
+  const change = (next: ExcludedBook[]) => {
+    onChange(next);
+    fieldset.current?.querySelector('input')?.focus({ preventScroll: true });
+  };
+  return (
+    <fieldset ref={fieldset}>
+      <legend>Excluded books</legend>
+      {books.length === 0 && <p>None. The voucher applies to every book.</p>}
+      <ul className="excluded">
+        {books.map(({ id, title }) => (
+          <li key={id}>
+            <span>
+              <bdi>{title ?? 'No longer in the catalogue'}</bdi> <code>{id}</code>
+            </span>
+            <button
+              type="button"
+              className="button text"
+              aria-label={`Remove ${title ?? id}`}
+              onClick={() => change(books.filter((book) => book.id !== id))}
+            >
+              Remove
+            </button>
+          </li>
+        ))}
+      </ul>
+      <div
+        className="book-search"
+        onKeyDown={(event) => {
+          if (event.key === 'Enter' && event.target instanceof HTMLInputElement) {
+            event.preventDefault();
+            search();
+          }
+        }}
+      >
+        <Field
+          label="Find a book to exclude"
+          value={text}
+          error={error}
+          hint="Title, author or ISBN. Exclude books with a fixed price."
+          onChange={setText}
+        />
+        <button type="button" className="button second" onClick={search}>
+          Find
+        </button>
+      </div>
+      <p aria-live="polite">{message}</p>
+      <ul className="excluded">
+        {found
+          .filter(({ id }) => !books.some((book) => book.id === id))
+          .map(({ id = '', title, authors, condition }) => (
+            <li key={id}>
+              <span>
+                <bdi>{title}</bdi>
+                {conditionSuffix(condition)} <bdi className="soft">{authors?.[0]}</bdi>
+              </span>
+              <button
+                type="button"
+                className="button text"
+                aria-label={`Exclude ${title}`}
+                onClick={() => change([...books, { id, title }])}
+              >
+                Exclude
+              </button>
+            </li>
+          ))}
+      </ul>
+    </fieldset>
+  );
+}

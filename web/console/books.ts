@@ -32,10 +32,11 @@ export const catalogueCurrency = () =>
     () => '',
   );
 
+export const isNew = (book: BookRecord) => book.revision === undefined;
+
 export function saveBook(book: BookRecord, original: BookRecord) {
   const request = { body: JSON.stringify(book), headers: { 'Content-Type': 'application/json' } };
-  if (original.revision === undefined)
-    return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);
+  if (isNew(original)) return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);
   return fetchJson<BookRecord>(
     `${BOOKS}/${original.id}`,
     { ...request, method: 'PUT', headers: { ...request.headers, 'If-Match': `"${original.revision}"` } },

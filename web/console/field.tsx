@@ -38,16 +38,15 @@ export function Field({
     autoComplete: 'off',
     onChange: (event: { target: { value: string } }) => onChange(event.target.value),
   };
+  const renderControl = () => {
+    if (choices) return <select {...control}>{options(choices)}</select>;
+    if (rows) return <textarea {...control} rows={rows} dir="auto" />;
+    return <input {...control} type={type} inputMode={inputMode} dir="auto" />;
+  };
   return (
     <div className={wide ? 'field wide' : 'field'}>
       <label htmlFor={id}>{label}</label>
-      {choices ? (
-        <select {...control}>{options(choices)}</select>
-      ) : rows ? (
-        <textarea {...control} rows={rows} dir="auto" />
-      ) : (
-        <input {...control} type={type} inputMode={inputMode} dir="auto" />
-      )}
+      {renderControl()}
       <span id={`${id}-help`} className={error ? 'error' : 'hint'}>
         {error ?? hint}
       </span>

@@ -4,12 +4,12 @@ import { money } from '../shared/money';
 import { Link } from '../shared/router';
 import type { Schema } from '../shared/schema';
 import { LoadError, RichText, StatusIcon } from './components';
-import { useFeed } from './system/feed';
 import { count, plural } from './format';
 import { Tasks } from './fulfilment/tasks';
-import { summarizeHealth } from './system/health_summary';
 import { useResource } from './requests';
 import { SalesChart } from './sales_chart';
+import { useFeed } from './system/feed';
+import { summarizeHealth } from './system/health_summary';
 
 type Summary = Schema<'SalesSummary'>;
 type Day = Schema<'SalesDay'>;
@@ -70,7 +70,7 @@ function Sales({ today, days }: Summary) {
               <Figure name="Today" currency={currency} days={own.filter(({ day }) => day === Number(today.slice(8)))} />
               <Figure name="This month" currency={currency} days={own} />
             </dl>
-            <SalesChart today={today} currency={currency} days={own} />
+            <SalesChart today={today} currency={currency} days={days} />
           </div>
         );
       })}

@@ -1,6 +1,6 @@
 // Hooks that load data from the admin API and send changes to it.
 import { QueryClient, keepPreviousData, useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { useRef, useState, type FormEvent } from 'react';
+import { useCallback, useRef, useState, type FormEvent } from 'react';
 import { navigate, useRoute } from '../shared/router';
 import { errorMessage, fetchJson } from './api';
 
@@ -53,19 +53,19 @@ export function usePages<P extends { items: unknown[]; next_cursor: string | nul
   path: string,
   lists = ['items'] as (keyof P)[],
 ) {
+  const separator = path.includes('?') ? '&' : '?';
   const { data, error, refetch, fetchNextPage } = useInfiniteQuery({
     queryKey: [path],
     queryFn: ({ pageParam }) =>
-      fetchJson<P>(
-        pageParam ? `${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(pageParam)}` : path,
-      ),
+      fetchJson<P>(pageParam ? `${path}${separator}cursor=${encodeURIComponent(pageParam)}` : path),
     initialPageParam: '',
     getNextPageParam: (last) => last.next_cursor,
   });
   const page =
     data &&
     lists.reduce((all, list) => ({ ...all, [list]: data.pages.flatMap((each) => each[list]) }), data.pages.at(-1)!);
-  return { page, error: error ? errorMessage(error) : '', reload: () => refetch(), loadMore: () => fetchNextPage() };
+  const reload = useCallback(() => refetch(), [refetch]);
+  return { page, error: error ? errorMessage(error) : '', reload, loadMore: () => fetchNextPage() };
 }
 
 // Keeps a list's filters in the page's URL. `query` is the "&name=value" of each filter that is set,

@@ -1,6 +1,6 @@
 // A bar chart of one month's sales by day, in one currency.
 import { BarController, BarElement, CategoryScale, Chart, LinearScale, Tooltip } from 'chart.js';
-import { useEffect, useRef } from 'react';
+import { useEffect, useMemo, useRef } from 'react';
 import { money, shortMoney } from '../shared/money';
 import type { Schema } from '../shared/schema';
 
@@ -61,19 +61,21 @@ function drawChart(canvas: HTMLCanvasElement, { today, currency, days }: SalesCh
   });
 }
 
-export function SalesChart(props: SalesChartProps) {
+// Ignores the days in other currencies.
+export function SalesChart({ today, currency, days: allDays }: SalesChartProps) {
+  const days = useMemo(() => allDays.filter(({ total }) => total.currency === currency), [allDays, currency]);
   const canvas = useRef<HTMLCanvasElement>(null);
-  const labels = daysOfMonth(props.today);
-  const description = `Sales by day. ${props.days.map(({ day, total }) => `${labels[day - 1]}: ${money(total)}`).join('; ')}`;
+  const labels = daysOfMonth(today);
+  const description = `Sales by day. ${days.map(({ day, total }) => `${labels[day - 1]}: ${money(total)}`).join('; ')}`;
   useEffect(() => {
-    const chart = drawChart(canvas.current!, props);
+    const chart = drawChart(canvas.current!, { today, currency, days });
     const scheme = matchMedia('(prefers-color-scheme: dark)');
     scheme.onchange = () => chart.update();
     return () => {
       scheme.onchange = null;
       chart.destroy();
     };
-  }, [description]);
+  }, [today, currency, days]);
   return (
     <div className="sales-chart">
       <canvas ref={canvas} role="img" aria-label={description} />

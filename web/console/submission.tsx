@@ -102,3 +102,14 @@ export function SubmissionForm({ name, failure, onSubmit, children, buttons }: S
     </form>
   );
 }
+
+export const SubmitOrCancel = ({ label, busy, onCancel }: { label: string; busy: boolean; onCancel: () => void }) => (
+  <>
+    <button className="button" aria-disabled={busy}>
+      {label}
+    </button>
+    <button type="button" className="button second" onClick={onCancel}>
+      Cancel
+    </button>
+  </>
+);

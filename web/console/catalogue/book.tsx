@@ -97,6 +97,25 @@ function StoredBook({ id, onDone, onCopy }: EditorEvents & { id: string }) {
   );
 }
 
+const NewBook = ({ book, onDone }: Pick<EditorEvents, 'onDone'> & { book: BookRecord }) => (
+  <>
+    <h2>
+      {book.title ? (
+        <>
+          Add a used copy of <bdi>{book.title}</bdi>
+        </>
+      ) : (
+        'Add a book'
+      )}
+    </h2>
+    <BookForm book={book} onSaved={(saved) => onDone(`Added as ${saved.id}. ${savedMessage(saved)}`, saved.id)}>
+      <button type="button" className="button second" onClick={() => onDone('')}>
+        Cancel
+      </button>
+    </BookForm>
+  </>
+);
+
 export const emptyBook = async (): Promise<BookRecord> => ({
   title: '',
   price: { currency: await catalogueCurrency(), minor: 0 },
@@ -110,22 +129,7 @@ export const BookEditor = ({ book, onDone, onCopy }: EditorEvents & { book: Edit
     {typeof book === 'string' ? (
       <StoredBook key={book} id={book} onDone={onDone} onCopy={onCopy} />
     ) : (
-      <>
-        <h2>
-          {book.title ? (
-            <>
-              Add a used copy of <bdi>{book.title}</bdi>
-            </>
-          ) : (
-            'Add a book'
-          )}
-        </h2>
-        <BookForm book={book} onSaved={(saved) => onDone(`Added as ${saved.id}. ${savedMessage(saved)}`, saved.id)}>
-          <button type="button" className="button second" onClick={() => onDone('')}>
-            Cancel
-          </button>
-        </BookForm>
-      </>
+      <NewBook book={book} onDone={onDone} />
     )}
   </section>
 );

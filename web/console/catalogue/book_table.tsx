@@ -8,11 +8,11 @@ import {
   type Header,
 } from '@tanstack/react-table';
 import type { ComponentType } from 'react';
-import { nameOf } from './book';
-import { CoverButtons, OnHandCell, PriceCell, TitleCell, type CellProps } from './book_cells';
 import { count } from '../format';
 import type { ReportOutcome } from '../outcome';
 import { useHasScope } from '../session';
+import { nameOf } from './book';
+import { CoverButtons, OnHandCell, PriceCell, TitleCell, type CellProps } from './book_cells';
 
 type Item = CellProps['item'];
 interface Actions {
@@ -60,10 +60,11 @@ function ColumnHeader({
 }) {
   const name = `${column.columnDef.header}`;
   const sorted = column.getIsSorted();
+  const nextSort = sorted === 'asc' ? `-${column.id}` : column.id;
   return (
     <th scope="col" aria-sort={sorted ? `${sorted}ending` : undefined}>
       {column.getCanSort() ? (
-        <button className="plain" onClick={() => onSort(sorted === 'asc' ? `-${column.id}` : column.id)}>
+        <button className="plain" onClick={() => onSort(nextSort)}>
           {name}
         </button>
       ) : (

@@ -1,5 +1,5 @@
 // Imports a file. It is first checked in a dry run and imported only after confirmation.
-import { useEffect, useRef, useState, type DragEvent } from 'react';
+import { useEffect, useRef, useState, type DragEvent, type ReactNode } from 'react';
 import { errorMessage, fetchJson } from '../api';
 import { TRANSFER_MS } from '../download';
 import { DryRunReport, ImportResult, type Mapping, type Report } from './import_report';
@@ -40,16 +40,10 @@ function settingsQuery(currency: string, country: string, recount: boolean, mapp
 // `checked` is the settings of the last dry run, whether it succeeded or not.
 type Stage = { upload?: Upload; report?: Report; checked?: string; done?: boolean; busy?: string; error?: string };
 
-export function FileImport() {
+// Takes a file through the dry run and the import. No dry run starts while `typing` is set.
+function useImport(settings: string, typing: boolean, onNewFile: () => void) {
   const [{ upload, report, checked, done, busy, error }, setStage] = useState<Stage>({});
-  const [currency, setCurrency] = useState('');
-  const [country, setCountry] = useState('');
-  const [recount, setRecount] = useState(false);
-  const [mapping, setMapping] = useState<Mapping>(new Map());
-  const [dragging, setDragging] = useState(false);
   const cancellations = useRef(0);
-  const settings = settingsQuery(currency.trim(), country.trim(), recount, mapping);
-  const typing = ![0, 3].includes(currency.trim().length) || country.trim().length === 1;
 
   const start = async (file: Upload, dryRun: boolean) => {
     const started = cancellations.current;
@@ -82,7 +76,7 @@ export function FileImport() {
         error: `${file.name} is larger than 4 MiB. For larger files, run \`./bookstore import\` on the platform’s host.`,
       });
     const bytes = await file.arrayBuffer().catch(() => null);
-    setMapping(new Map());
+    onNewFile();
     setStage(
       bytes
         ? {
@@ -99,67 +93,91 @@ export function FileImport() {
     cancellations.current++;
     setStage({});
   };
+  return { upload, report, checked, done, busy, error, start, choose, cancel };
+}
+
+function DropZone({ choose, children }: { choose: (file?: File) => Promise<void>; children: ReactNode }) {
+  const [dragging, setDragging] = useState(false);
   const drag = (active: boolean) => (event: DragEvent) => {
     event.preventDefault();
     setDragging(active);
   };
   return (
+    <div
+      className={dragging ? 'drop over' : 'drop'}
+      onDragOver={drag(true)}
+      onDragLeave={drag(false)}
+      onDrop={(event) => {
+        drag(false)(event);
+        choose(event.dataTransfer.files[0]);
+      }}
+    >
+      <label className="button" htmlFor="file">
+        Choose a file
+      </label>
+      <input
+        id="file"
+        type="file"
+        className="visually-hidden"
+        onChange={async ({ target }) => {
+          await choose(target.files?.[0]);
+          target.value = '';
+        }}
+      />
+      {children}
+    </div>
+  );
+}
+
+interface CodeFieldProps {
+  id: string;
+  label: string;
+  example: string; // Every code has the same length.
+  value: string;
+  onChange: (value: string) => void;
+}
+
+const CodeField = ({ id, label, example, value, onChange }: CodeFieldProps) => (
+  <div className="field currency">
+    <label htmlFor={id}>{label}</label>
+    <input
+      id={id}
+      value={value}
+      onChange={({ target }) => onChange(target.value)}
+      maxLength={example.length}
+      autoComplete="off"
+      aria-describedby={`${id}-help`}
+    />
+    <span className="hint" id={`${id}-help`}>
+      A code such as {example}
+    </span>
+  </div>
+);
+
+export function FileImport() {
+  const [currency, setCurrency] = useState('');
+  const [country, setCountry] = useState('');
+  const [recount, setRecount] = useState(false);
+  const [mapping, setMapping] = useState<Mapping>(new Map());
+  const settings = settingsQuery(currency.trim(), country.trim(), recount, mapping);
+  const typing = ![0, 3].includes(currency.trim().length) || country.trim().length === 1;
+  const resetMapping = () => setMapping(new Map());
+  const { upload, report, checked, done, busy, error, start, choose, cancel } = useImport(
+    settings,
+    typing,
+    resetMapping,
+  );
+  return (
     <>
       <h2>Import a file</h2>
-      <div
-        className={dragging ? 'drop over' : 'drop'}
-        onDragOver={drag(true)}
-        onDragLeave={drag(false)}
-        onDrop={(event) => {
-          drag(false)(event);
-          choose(event.dataTransfer.files[0]);
-        }}
-      >
-        <label className="button" htmlFor="file">
-          Choose a file
-        </label>
-        <input
-          id="file"
-          type="file"
-          className="visually-hidden"
-          onChange={async ({ target }) => {
-            await choose(target.files?.[0]);
-            target.value = '';
-          }}
-        />
+      <DropZone choose={choose}>
         <p>
           or drop it here: CSV, an Excel workbook (.xlsx), ONIX, or an export of Shopify, WooCommerce, Square, Amazon or
           HomeBase. The file is checked first; nothing changes until you confirm.
         </p>
         <div className="codes">
-          <div className="field currency">
-            <label htmlFor="currency">Default currency</label>
-            <input
-              id="currency"
-              value={currency}
-              onChange={(event) => setCurrency(event.target.value)}
-              maxLength={3}
-              autoComplete="off"
-              aria-describedby="code"
-            />
-            <span className="hint" id="code">
-              A code such as EUR
-            </span>
-          </div>
-          <div className="field currency">
-            <label htmlFor="country">Country of ONIX prices</label>
-            <input
-              id="country"
-              value={country}
-              onChange={(event) => setCountry(event.target.value)}
-              maxLength={2}
-              autoComplete="off"
-              aria-describedby="country-code"
-            />
-            <span className="hint" id="country-code">
-              A code such as DE
-            </span>
-          </div>
+          <CodeField id="currency" label="Default currency" example="EUR" value={currency} onChange={setCurrency} />
+          <CodeField id="country" label="Country of ONIX prices" example="DE" value={country} onChange={setCountry} />
         </div>
         <p>
           <label>
@@ -167,7 +185,7 @@ export function FileImport() {
             recount: apply every quantity, even if it is the same as in the last import
           </label>
         </p>
-      </div>
+      </DropZone>
       <section className="import-report" aria-live="polite" aria-busy={busy !== undefined} aria-label="Import result">
         {error && (
           <div className="notice bad">

@@ -20,7 +20,7 @@ const Table = ({
   rows: (string | number)[][];
   total?: number;
 }) =>
-  rows.length === 0 ? null : (
+  rows.length > 0 && (
     <>
       <div className="scroll" tabIndex={0} role="region" aria-label={name}>
         <table>
@@ -221,6 +221,12 @@ function Effects({ report }: { report: Report }) {
   );
 }
 
+function describeValidation({ read_error, refused }: Report, valid: number) {
+  if (read_error) return 'cannot be imported.';
+  if (refused > 0) return `${plural(refused, 'line')} of ${count(valid + refused)} failed validation.`;
+  return `${plural(valid, 'line')} passed validation.`;
+}
+
 interface DryRunProps {
   name: string;
   report: Report;
@@ -234,15 +240,10 @@ export function DryRunReport({ name, report, mapping, outdated, map, act }: DryR
   const { inserted, changed, unchanged, withdrawn, refused, recounted, covers, read_error } = report;
   const valid = inserted + changed + unchanged + withdrawn;
   const importable = !read_error && inserted + changed + withdrawn + recounted + covers > 0;
-  const outcome = read_error
-    ? 'cannot be imported.'
-    : refused > 0
-      ? `${plural(refused, 'line')} of ${count(valid + refused)} failed validation.`
-      : `${plural(valid, 'line')} passed validation.`;
   return (
     <>
       <h2>
-        {name}: {outcome} Nothing has changed yet.
+        {name}: {describeValidation(report, valid)} Nothing has changed yet.
       </h2>
       <p>Format: {report.format}.</p>
       {read_error && (

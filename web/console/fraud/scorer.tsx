@@ -1,5 +1,5 @@
 // The scorer in use and the stored models, with their promotion and demotion.
-import { useState } from 'react';
+import { useState, type ReactNode } from 'react';
 import type { Schema } from '../../shared/schema';
 import { fetchJson } from '../api';
 import { day } from '../format';
@@ -7,35 +7,102 @@ import { useChange, useResource } from '../requests';
 import { NeedsScope, useToken } from '../session';
 import { Section, Table } from './section';
 
+type ModelList = Schema<'FraudModelList'>;
+type Model = ModelList['items'][number];
+
+// A request, with the texts of its confirmation and of its success.
+interface ScorerChange {
+  path: string;
+  effect: string;
+  action: string;
+  done: string;
+}
+
 const PROMOTION_MS = 30_000;
 
+const demotionOf = (version: string): ScorerChange => ({
+  path: 'demote',
+  effect: `The rules will score new orders instead of the model ${version}.`,
+  action: 'Use the rules',
+  done: 'The rules score orders again.',
+});
+
+const promotionOf = (version: string): ScorerChange => ({
+  path: `${encodeURIComponent(version)}/promote`,
+  effect: `The model ${version} will decide which new orders are approved, held or rejected.`,
+  action: 'Use the model',
+  done: `The model ${version} is active.`,
+});
+
+function ActiveScorer({ models }: { models?: ModelList }) {
+  const active = models?.items.find(({ state }) => state === 'active');
+  if (!active)
+    return (
+      <>
+        The rules <code>{models?.rules_version}</code> score orders.
+      </>
+    );
+  if (active.error)
+    return 'The active model cannot be loaded. Each instance keeps its last valid scorer, or uses the rules after a restart.';
+  return (
+    <>
+      The model <code>{active.version}</code> scores orders. Lists and rules can still force a verdict, which the order
+      then shows.
+    </>
+  );
+}
+
+function ModelAction({ model, propose }: { model: Model; propose: (change: ScorerChange) => void }) {
+  const { version, state, error } = model;
+  if (state === 'active')
+    return (
+      <button className="plain" onClick={() => propose(demotionOf(version))}>
+        Return to the rules
+      </button>
+    );
+  if (error) return null;
+  return (
+    <button className="plain" aria-label={`Promote ${version}`} onClick={() => propose(promotionOf(version))}>
+      Promote
+    </button>
+  );
+}
+
+function ModelRow({ model, children }: { model: Model; children: ReactNode }) {
+  const { version, state, created_at, created_by, error: invalid } = model;
+  return (
+    <tr>
+      <td className="nowrap">
+        <code>{version}</code>
+      </td>
+      <td>
+        {state}
+        {invalid && (
+          <>
+            , <strong className="bad">invalid</strong>: {invalid}
+          </>
+        )}
+      </td>
+      <td className="nowrap">{day(created_at)}</td>
+      <td>{created_by}</td>
+      <td>{children}</td>
+    </tr>
+  );
+}
+
 export function Scorer() {
-  const { data, error, reload } = useResource<Schema<'FraudModelList'>>('/admin/v1/fraud/models');
+  const { data, error, reload } = useResource<ModelList>('/admin/v1/fraud/models');
   const { run, status } = useChange(reload);
   const permitted = useToken().scopes.includes('cluster');
-  const [confirming, setConfirming] = useState<{ path: string; effect: string; action: string; done: string } | null>(
-    null,
-  );
+  const [confirming, setConfirming] = useState<ScorerChange | null>(null);
   const post = (path: string, done: string) => {
     setConfirming(null);
     run(() => fetchJson(`/admin/v1/fraud/models/${path}`, { method: 'POST' }, PROMOTION_MS).then(() => done));
   };
-  const active = data?.items.find(({ state }) => state === 'active');
   return (
     <Section title="Scoring" loaded={data !== null} error={error} retry={reload}>
       <p>
-        {active?.error ? (
-          'The active model cannot be loaded. Each instance keeps its last valid scorer, or uses the rules after a restart.'
-        ) : active ? (
-          <>
-            The model <code>{active.version}</code> scores orders. Lists and rules can still force a verdict, which the
-            order then shows.
-          </>
-        ) : (
-          <>
-            The rules <code>{data?.rules_version}</code> score orders.
-          </>
-        )}{' '}
+        <ActiveScorer models={data} />{' '}
         {data?.items.length ? (
           'A model is promoted only if it has beaten the current scorer on later orders.'
         ) : (
@@ -45,57 +112,10 @@ export function Scorer() {
         )}
       </p>
       <Table name="Stored models" headers={['Model', 'State', 'Created', 'By']}>
-        {data?.items.map(({ version, state, created_at, created_by, error: invalid }) => (
-          <tr key={version}>
-            <td className="nowrap">
-              <code>{version}</code>
-            </td>
-            <td>
-              {state}
-              {invalid && (
-                <>
-                  , <strong className="bad">invalid</strong>: {invalid}
-                </>
-              )}
-            </td>
-            <td className="nowrap">{day(created_at)}</td>
-            <td>{created_by}</td>
-            <td>
-              {permitted &&
-                (state === 'active' ? (
-                  <button
-                    className="plain"
-                    onClick={() =>
-                      setConfirming({
-                        path: 'demote',
-                        effect: `The rules will score new orders instead of the model ${version}.`,
-                        action: 'Use the rules',
-                        done: 'The rules score orders again.',
-                      })
-                    }
-                  >
-                    Return to the rules
-                  </button>
-                ) : (
-                  !invalid && (
-                    <button
-                      className="plain"
-                      aria-label={`Promote ${version}`}
-                      onClick={() =>
-                        setConfirming({
-                          path: `${encodeURIComponent(version)}/promote`,
-                          effect: `The model ${version} will decide which new orders are approved, held or rejected.`,
-                          action: 'Use the model',
-                          done: `The model ${version} is active.`,
-                        })
-                      }
-                    >
-                      Promote
-                    </button>
-                  )
-                ))}
-            </td>
-          </tr>
+        {data?.items.map((model) => (
+          <ModelRow key={model.version} model={model}>
+            {permitted && <ModelAction model={model} propose={setConfirming} />}
+          </ModelRow>
         )) ?? []}
       </Table>
       {confirming && (

@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { orderNumber } from '../../shared/order_number';
 import { Link } from '../../shared/router';
+import { LoadError } from '../components';
 
 export const Section = ({
   title,
@@ -18,14 +19,7 @@ export const Section = ({
 }) => (
   <section aria-label={title} aria-busy={!loaded && !error}>
     <h2>{title}</h2>
-    {error && (
-      <p role="alert">
-        {error}{' '}
-        <button className="button text" onClick={retry}>
-          Retry
-        </button>
-      </p>
-    )}
+    <LoadError error={error} retry={retry} />
     {loaded && children}
   </section>
 );

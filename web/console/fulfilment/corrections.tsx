@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import type { Order } from '../api';
 import { Field } from '../field';
-import { SubmissionForm, useSubmission } from '../submission';
+import { SubmissionForm, SubmitOrCancel, useSubmission } from '../submission';
 import type { ActionProps } from './action_buttons';
 import type { Texts } from './form_values';
 import type { Shipment } from './types';
@@ -50,16 +50,7 @@ function CorrectionForm({
       name={name}
       failure={failure}
       onSubmit={save}
-      buttons={
-        <>
-          <button className="button" aria-disabled={busy}>
-            Save
-          </button>
-          <button type="button" className="button second" onClick={onClose}>
-            Cancel
-          </button>
-        </>
-      }
+      buttons={<SubmitOrCancel label="Save" busy={busy} onCancel={onClose} />}
     >
       <p>{note}</p>
       <div className="book-fields">

@@ -117,15 +117,14 @@ function Parcel({ order, selected, select, report }: ParcelProps) {
   );
 }
 
+function describePrinted(orders: number, selected: boolean) {
+  if (orders > PRINTED_MAX) return `The first ${PRINTED_MAX}`;
+  return selected ? `${orders} selected` : `All ${orders} shown`;
+}
+
 function PrintLinks({ ids, selected }: { ids: string[]; selected: boolean }) {
   const href = (document: string) =>
     withBase(`/admin/v1/packing/${document}?orders=${ids.slice(0, PRINTED_MAX).join()}`);
-  const scope =
-    ids.length > PRINTED_MAX
-      ? `The first ${PRINTED_MAX}`
-      : selected
-        ? `${ids.length} selected`
-        : `All ${ids.length} shown`;
   return (
     <>
       <a className="button" href={href('pick-list')} target="_blank">
@@ -134,7 +133,7 @@ function PrintLinks({ ids, selected }: { ids: string[]; selected: boolean }) {
       <a className="button second" href={href('slips')} target="_blank">
         Print packing slips
       </a>
-      <span className="soft">{scope}</span>
+      <span className="soft">{describePrinted(ids.length, selected)}</span>
     </>
   );
 }

@@ -54,7 +54,8 @@ interface RefundFormProps {
   onClose: () => void;
 }
 
-export function RefundForm({ fulfilment, unmatched, report, onClose }: RefundFormProps) {
+// Holds the form's values. review() requests a preview, and refund() sends the previewed request.
+function useRefundForm({ fulfilment, unmatched, report, onClose }: RefundFormProps) {
   const [values, setValues] = useState(() => initialValues(fulfilment, unmatched));
   const question = unmatched ? '' : disputeQuestion(fulfilment, values);
   const [lastPreview, setPreview] = useState<Preview & { values: Values }>();
@@ -90,6 +91,12 @@ export function RefundForm({ fulfilment, unmatched, report, onClose }: RefundFor
     onClose();
     report(`A refund of ${money(amount)} is recorded.`);
   };
+  return { values, change, question, preview, review, refund, failure, busy };
+}
+
+export function RefundForm(props: RefundFormProps) {
+  const { fulfilment, unmatched, onClose } = props;
+  const { values, change, question, preview, review, refund, failure, busy } = useRefundForm(props);
   // The confirmation is not the submit button, so that a repeated click or Enter cannot move money.
   return (
     <SubmissionForm

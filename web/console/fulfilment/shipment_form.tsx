@@ -5,7 +5,7 @@ import { Checkbox } from '../components';
 import { Field } from '../field';
 import { plural } from '../format';
 import type { ReportOutcome } from '../outcome';
-import { SubmissionForm, useSubmission } from '../submission';
+import { SubmissionForm, SubmitOrCancel, useSubmission } from '../submission';
 import { quantityError, readQuantities, trackingUrlFor, type Texts, type Tracking } from './form_values';
 import type { Line } from './types';
 
@@ -32,6 +32,41 @@ function rememberTracking(tracking: Tracking) {
   }
 }
 
+// The link follows from the previous parcel's until the operator types one.
+function useTrackingInput() {
+  const [previous] = useState(previousTracking);
+  const [carrier, setCarrier] = useState(previous.carrier);
+  const [number, setNumber] = useState('');
+  const [typedUrl, setTypedUrl] = useState<string>();
+  const url = typedUrl ?? trackingUrlFor(previous, carrier, number);
+  return { carrier, number, url, setCarrier, setNumber, setTypedUrl };
+}
+
+function TrackingFields({ input, errors }: { input: ReturnType<typeof useTrackingInput>; errors: Texts }) {
+  const { carrier, number, url, setCarrier, setNumber, setTypedUrl } = input;
+  return (
+    <div className="book-fields">
+      <Field label="Carrier" value={carrier} error={errors['/carrier']} hint="Such as DHL." onChange={setCarrier} />
+      <Field
+        label="Tracking number"
+        value={number}
+        error={errors['/tracking_number']}
+        hint="Optional."
+        onChange={setNumber}
+      />
+      <Field
+        label="Tracking link"
+        value={url}
+        error={errors['/tracking_url']}
+        wide
+        inputMode="url"
+        onChange={setTypedUrl}
+        hint="Optional. If it contains the number, it is filled in for the next parcel."
+      />
+    </div>
+  );
+}
+
 interface ShipmentFormProps {
   orderId: string;
   version: number;
@@ -45,13 +80,9 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
     report,
     `Do not send the parcel of order ${orderNumber(orderId)} yet: the order has changed, and the shipment was not saved. If the order has left the packing list, it was canceled, refunded or shipped in the meantime.`,
   );
-  const [previous] = useState(previousTracking);
-  const [carrier, setCarrier] = useState(previous.carrier);
-  const [number, setNumber] = useState('');
-  const [typedUrl, setTypedUrl] = useState<string>();
+  const trackingInput = useTrackingInput();
   const [partial, setPartial] = useState(false);
   const [quantities, setQuantities] = useState<Texts>({});
-  const url = typedUrl ?? trackingUrlFor(previous, carrier, number);
   const rows = lines
     .filter(({ to_ship }) => to_ship > 0)
     .map(({ book_id, title, to_ship }) => ({ name: book_id, book_id, title, available: to_ship }));
@@ -63,6 +94,7 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
   const save = async () => {
     if (Object.keys(errors).length > 0) return reject(errors);
     if (copies === 0) return reject({}, 'Enter the number of copies in this parcel.');
+    const { carrier, number, url } = trackingInput;
     const tracking = { carrier: carrier.trim(), number: number.trim(), url: url.trim() };
     const saved = await submit(`/admin/v1/orders/${orderId}/shipments`, {
       version,
@@ -81,42 +113,9 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
       name="Shipment"
       failure={failure}
       onSubmit={save}
-      buttons={
-        <>
-          <button className="button" aria-disabled={busy}>
-            Mark as shipped
-          </button>
-          <button type="button" className="button second" onClick={onClose}>
-            Cancel
-          </button>
-        </>
-      }
+      buttons={<SubmitOrCancel label="Mark as shipped" busy={busy} onCancel={onClose} />}
     >
-      <div className="book-fields">
-        <Field
-          label="Carrier"
-          value={carrier}
-          error={failure.errors['/carrier']}
-          hint="Such as DHL."
-          onChange={setCarrier}
-        />
-        <Field
-          label="Tracking number"
-          value={number}
-          error={failure.errors['/tracking_number']}
-          hint="Optional."
-          onChange={setNumber}
-        />
-        <Field
-          label="Tracking link"
-          value={url}
-          error={failure.errors['/tracking_url']}
-          wide
-          inputMode="url"
-          onChange={setTypedUrl}
-          hint="Optional. If it contains the number, it is filled in for the next parcel."
-        />
-      </div>
+      <TrackingFields input={trackingInput} errors={failure.errors} />
       {(partial || copies > 1) && (
         <Checkbox checked={partial} onChange={setPartial}>
           Ship only some of the books

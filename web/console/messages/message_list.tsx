@@ -1,8 +1,8 @@
 // A list of e-mails and webhook deliveries. Each can be opened and sent again.
 import { useEffect, useState } from 'react';
+import { orderNumber } from '../../shared/order_number';
 import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
-import { orderNumber } from '../../shared/order_number';
 import { fetchJson } from '../api';
 import { LoadError, StatusIcon } from '../components';
 import { saveFile } from '../download';
@@ -180,7 +180,7 @@ export function OrderMessages({ orderId, version }: { orderId: string; version: 
   useEffect(() => {
     const timer = setTimeout(list.reload, DISPATCH_MS);
     return () => clearTimeout(timer);
-  }, [version]);
+  }, [version, list.reload]);
   return (
     <section className="order-messages" aria-labelledby="messages-title">
       <h2 id="messages-title">Messages</h2>

@@ -8,7 +8,7 @@ import { day } from '../format';
 import { useOutcome, type ReportOutcome } from '../outcome';
 import { useResource } from '../requests';
 import { NeedsScope, useHasScope } from '../session';
-import { SubmissionForm, useSubmission } from '../submission';
+import { SubmissionForm, SubmitOrCancel, useSubmission } from '../submission';
 
 type WebhookList = Schema<'WebhookEndpointList'>;
 type Webhook = Schema<'WebhookEndpoint'>;
@@ -37,16 +37,7 @@ function WebhookForm({
       name="New endpoint"
       failure={failure}
       onSubmit={add}
-      buttons={
-        <>
-          <button className="button" aria-disabled={busy}>
-            Add
-          </button>
-          <button type="button" className="button second" onClick={onClose}>
-            Cancel
-          </button>
-        </>
-      }
+      buttons={<SubmitOrCancel label="Add" busy={busy} onCancel={onClose} />}
     >
       <Field
         label="URL"

@@ -32,27 +32,33 @@ export function attemptOf(number: number, history: History, pending: boolean, fa
   return { ...history, number, placed, outcome, pending };
 }
 
-function EventDetails({ selected, other, log }: { selected: Selection | null; other?: Attempt; log: Log }) {
+function SelectedEvent({ selected, other, log }: { selected: Selection; other?: Attempt; log: Log }) {
   const countOf = (kind: string) =>
-    count(selected!.attempt.placed.events.filter((one) => relationClass(one, selected!.event) === kind).length);
+    count(selected.attempt.placed.events.filter((one) => relationClass(one, selected.event) === kind).length);
+  return (
+    <>
+      <div>
+        <h2>
+          {selected.event.host}: {selected.event.event}
+        </h2>
+        <p>
+          {countOf('past')} events before it, {countOf('future')} after it, {countOf('concurrent')} concurrent.
+          {other &&
+            (counterpartOf(selected.event, selected.attempt.placed.events, other.placed.events)
+              ? ' The same step is circled in the other attempt.'
+              : ' Only this attempt has this step.')}
+        </p>
+      </div>
+      {log && <EventLog event={selected.event} log={log} />}
+    </>
+  );
+}
+
+function EventDetails({ selected, other, log }: { selected: Selection | null; other?: Attempt; log: Log }) {
   return (
     <section className="event-details" aria-label="Selected event" aria-live="polite">
       {selected ? (
-        <>
-          <div>
-            <h2>
-              {selected.event.host}: {selected.event.event}
-            </h2>
-            <p>
-              {countOf('past')} events before it, {countOf('future')} after it, {countOf('concurrent')} concurrent.
-              {other &&
-                (counterpartOf(selected.event, selected.attempt.placed.events, other.placed.events)
-                  ? ' The same step is circled in the other attempt.'
-                  : ' Only this attempt has this step.')}
-            </p>
-          </div>
-          {log && <EventLog event={selected.event} log={log} />}
-        </>
+        <SelectedEvent selected={selected} other={other} log={log} />
       ) : (
         <p>
           Hover over an event, or press an arrow key: ↑ ↓ along a host, ← → along a message. Filled dots happened before

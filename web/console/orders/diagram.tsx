@@ -1,8 +1,8 @@
 // Space-time diagram of an order: one line per host, time runs downwards, and arrows are messages.
 // Selecting an event highlights its causal past and future and dims concurrent events.
 import { useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react';
-import { relation, type Layout, type PlacedEvent } from './causality';
 import { plural } from '../format';
+import { relation, type Layout, type PlacedEvent } from './causality';
 
 const ROW = 20; // Row height. All sizes are in pixels.
 const LEFT = 10; // Margin for the first host's dots.
@@ -26,7 +26,8 @@ interface Props {
   select: (event: PlacedEvent | null) => void;
 }
 
-export function Diagram({ name, id, layout: { hosts, rows, events, messages }, selected, counterpart, select }: Props) {
+export function Diagram({ name, id, layout, selected, counterpart, select }: Props) {
+  const { hosts, rows, events } = layout;
   const svgRef = useRef<SVGSVGElement>(null);
   const pinned = useRef(false); // A selection by click or key is not changed by hovering.
   const [width, setWidth] = useState(COLUMN * hosts.length);
@@ -40,13 +41,8 @@ export function Diagram({ name, id, layout: { hosts, rows, events, messages }, s
   const at = (event: PlacedEvent): Point => [Math.round(LEFT + event.column * step), (event.row + 0.5) * ROW];
   const labels = useMemo(
     () => new Map(events.map((event) => [event, placeLabel(event, events, hosts.length, step)])),
-    [events, step],
+    [events, hosts.length, step],
   );
-  // An edge is in the past if its target is, and in the future if its source is.
-  const edgeClass = (from: PlacedEvent, to: PlacedEvent) => {
-    if (['past', 'selected'].includes(relationClass(to, selected))) return 'past';
-    return ['future', 'selected'].includes(relationClass(from, selected)) ? 'future' : '';
-  };
   const pin = (event: PlacedEvent | null) => {
     pinned.current = event !== null;
     select(event);
@@ -70,17 +66,7 @@ export function Diagram({ name, id, layout: { hosts, rows, events, messages }, s
   return (
     <div className={selected ? 'diagram has-selection' : 'diagram'}>
       <div style={{ minWidth: COLUMN * hosts.length }}>
-        <div className="hosts" aria-hidden>
-          {hosts.map((host) => {
-            const count = events.filter((event) => event.host === host).length;
-            return (
-              <span key={host}>
-                {host}
-                <small>{selected ? `clock ${selected.clock[host] ?? 0} of ${count}` : plural(count, 'event')}</small>
-              </span>
-            );
-          })}
-        </div>
+        <HostNames layout={layout} selected={selected} />
         <svg
           ref={svgRef}
           className="space-time"
@@ -91,19 +77,7 @@ export function Diagram({ name, id, layout: { hosts, rows, events, messages }, s
           aria-activedescendant={selected ? `${id}-${idOf(selected)}` : undefined}
           onKeyDown={onKeyDown}
         >
-          {events.map(
-            (event) =>
-              event.previous && (
-                <path
-                  key={idOf(event)}
-                  className={edgeClass(event.previous, event)}
-                  d={`M${at(event.previous)}V${at(event)[1]}`}
-                />
-              ),
-          )}
-          {messages.map(({ from, to }) => (
-            <path key={`${idOf(from)} ${idOf(to)}`} className={edgeClass(from, to)} d={arrow(at(from), at(to))} />
-          ))}
+          <Edges layout={layout} selected={selected} at={at} />
           {events.map((event) => (
             <Dot
               key={idOf(event)}
@@ -119,6 +93,48 @@ export function Diagram({ name, id, layout: { hosts, rows, events, messages }, s
         </svg>
       </div>
     </div>
+  );
+}
+
+type PartProps = Pick<Props, 'layout' | 'selected'>;
+
+const HostNames = ({ layout: { hosts, events }, selected }: PartProps) => (
+  <div className="hosts" aria-hidden>
+    {hosts.map((host) => {
+      const count = events.filter((event) => event.host === host).length;
+      return (
+        <span key={host}>
+          {host}
+          <small>{selected ? `clock ${selected.clock[host] ?? 0} of ${count}` : plural(count, 'event')}</small>
+        </span>
+      );
+    })}
+  </div>
+);
+
+// The line of each host and the arrow of each message.
+function Edges({ layout: { events, messages }, selected, at }: PartProps & { at: (event: PlacedEvent) => Point }) {
+  // An edge is in the past if its target is, and in the future if its source is.
+  const edgeClass = (from: PlacedEvent, to: PlacedEvent) => {
+    if (['past', 'selected'].includes(relationClass(to, selected))) return 'past';
+    return ['future', 'selected'].includes(relationClass(from, selected)) ? 'future' : '';
+  };
+  return (
+    <>
+      {events.map(
+        (event) =>
+          event.previous && (
+            <path
+              key={idOf(event)}
+              className={edgeClass(event.previous, event)}
+              d={`M${at(event.previous)}V${at(event)[1]}`}
+            />
+          ),
+      )}
+      {messages.map(({ from, to }) => (
+        <path key={`${idOf(from)} ${idOf(to)}`} className={edgeClass(from, to)} d={arrow(at(from), at(to))} />
+      ))}
+    </>
   );
 }
 
@@ -138,6 +154,7 @@ interface DotProps {
 
 function Dot({ id, event, at: [x, y], label: { text, side }, relationName, onHover, onSelect }: DotProps) {
   const kind = kindOf(event);
+  const radius = text ? 4 : 2.5;
   const width = 24 + text.length * CHAR_WIDTH;
   return (
     <g
@@ -150,7 +167,7 @@ function Dot({ id, event, at: [x, y], label: { text, side }, relationName, onHov
       onClick={onSelect}
     >
       <rect x={side > 0 ? x - 10 : x + 10 - width} y={y - ROW / 2} width={width} height={ROW} />
-      {kind === 'failed' ? <path d={`M${x - 4} ${y - 4}l8 8m0-8l-8 8`} /> : <circle cx={x} cy={y} r={text ? 4 : 2.5} />}
+      {kind === 'failed' ? <path d={`M${x - 4} ${y - 4}l8 8m0-8l-8 8`} /> : <circle cx={x} cy={y} r={radius} />}
       {text && (
         <text x={x + side * 9} y={y + 4} textAnchor={side > 0 ? 'start' : 'end'}>
           {text}

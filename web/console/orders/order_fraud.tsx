@@ -9,7 +9,8 @@ import { NeedsScope } from '../session';
 
 function Contributions({ scoring, shadow = false }: { scoring: Scoring; shadow?: boolean }) {
   const { scorer, version, verdict, contributions, forced_by } = scoring;
-  const title = shadow ? `Shadow ${scorer}` : scorer === 'model' ? 'Model' : 'Rules';
+  const name = scorer === 'model' ? 'Model' : 'Rules';
+  const title = shadow ? `Shadow ${scorer}` : name;
   return (
     <div className="contributions">
       <p>

@@ -30,9 +30,8 @@ export function EventLog({ event, log }: { event: PlacedEvent; log: LogLine[] })
   return (
     <div>
       <h3>Log of {service} during this order</h3>
-      {lines.length === 0 ? (
-        <p>No log entries.</p>
-      ) : (
+      {lines.length === 0 && <p>No log entries.</p>}
+      {lines.length > 0 && (
         <ul className="log">
           {lines.map((line, i) => (
             <li key={i} className={isRelated(line, event) ? '' : 'soft'}>
@@ -45,10 +44,10 @@ export function EventLog({ event, log }: { event: PlacedEvent; log: LogLine[] })
   );
 }
 
-export const FullLog = ({ log }: { log: Log }) =>
-  log === null ? (
-    <p>The services' logs are not available here. Search for the order id in your log system.</p>
-  ) : (
+export function FullLog({ log }: { log: Log }) {
+  if (log === null)
+    return <p>The services' logs are not available here. Search for the order id in your log system.</p>;
+  return (
     <details className="tables">
       <summary>
         {log.length === 0 ? 'No log entries for this order' : `Full log (${plural(log.length, 'line')})`}
@@ -62,3 +61,4 @@ export const FullLog = ({ log }: { log: Log }) =>
       </ol>
     </details>
   );
+}

@@ -2,14 +2,14 @@
 // overrides.
 import { useState, type FormEvent } from 'react';
 import type { Schema } from '../../shared/schema';
-import { fetchWithStatus, errorMessage } from '../api';
-import { useFeed } from './feed';
-import { count, duration, plural, time } from '../format';
+import { errorMessage, fetchWithStatus } from '../api';
 import { StatusIcon } from '../components';
-import { Axis, HatchPattern, Lane, type TimeRange } from './time_chart';
-import { nameOf, type Cluster, type Interval } from './state';
-import { NeedsScope } from '../session';
+import { count, duration, plural, time } from '../format';
 import { useResource } from '../requests';
+import { NeedsScope } from '../session';
+import { useFeed } from './feed';
+import { nameOf, type Cluster, type Interval } from './state';
+import { Axis, HatchPattern, Lane, type TimeRange } from './time_chart';
 
 type Change = Breaker['changes'][number];
 export type Breaker = Schema<'Breaker'>;
@@ -49,6 +49,11 @@ const TRAFFIC_CLASSES: Record<string, { name: string; impact: string }> = {
 const describeFailures = ({ calls, failures, slow }: Pick<Change, 'calls' | 'failures' | 'slow'>) =>
   `${count(failures)} of ${plural(calls, 'call')} failed${slow > 0 ? `, ${count(slow)} took over a second` : ''}`;
 
+function describeProbe({ state, probe_in_ms }: Pick<Breaker, 'state' | 'probe_in_ms'>) {
+  if (state === 'half_open') return 'Probes are in flight.';
+  return probe_in_ms ? `Next probe in ${duration(probe_in_ms)}.` : 'The next call is a probe.';
+}
+
 function describeState(
   { state, override, since, rejected, probe_in_ms, changes, ...now }: Breaker,
   at: number,
@@ -58,12 +63,7 @@ function describeState(
   const trip = changes.findLast((change) => change.state === 'open');
   if (state === 'forced_open')
     return `${since ? `for ${duration(Math.max(0, at - Date.parse(since)))}` : 'since before this process started'}. ${plural(rejected, 'call')} rejected.${override ? ` ${override.by}: “${override.reason}”` : ''}`;
-  const next =
-    state === 'half_open'
-      ? 'Probes are in flight.'
-      : probe_in_ms
-        ? `Next probe in ${duration(probe_in_ms)}.`
-        : 'The next call is a probe.';
+  const next = describeProbe({ state, probe_in_ms });
   return `for ${duration(Math.max(0, at - Date.parse(since!)))}${trip ? `: ${describeFailures(trip)}` : ''}. ${plural(rejected, 'call')} rejected. ${next}`;
 }
 

@@ -1,15 +1,15 @@
 // Cluster page: health summary, charts of the last five minutes, recent events and leader history.
 import { useRef, useState, type PointerEvent } from 'react';
 import { Link } from '../../shared/router';
-import { useFeed, type Feed } from './feed';
+import { RichText, StatusIcon } from '../components';
 import { duration, plural, time } from '../format';
+import { useFeed, type Feed } from './feed';
 import { summarizeHealth } from './health_summary';
 import { Leaders } from './leaders';
-import { describeUpdate } from './updates';
-import { RichText, StatusIcon } from '../components';
-import { Axis, HatchPattern, type TimeRange } from './time_chart';
 import { Rows } from './rows';
-import { HISTORY_MS, type Update, type State } from './state';
+import { HISTORY_MS, type State, type Update } from './state';
+import { Axis, HatchPattern, type TimeRange } from './time_chart';
+import { describeUpdate } from './updates';
 
 const SPAN_S = HISTORY_MS / 1000;
 
@@ -154,6 +154,8 @@ const rejectedDuring = ({ seconds }: State, item: Update) =>
         .filter(({ at }) => at > item.at - item.leaderless_ms && at <= item.at + 1000)
         .reduce((sum, { refused }) => sum + refused, 0);
 
+const keyOf = (item: Update) => `${item.at} ${item.event} ${'name' in item ? item.name : ''}`;
+
 export const RecentEvents = ({ state }: { state: State }) => (
   <section aria-labelledby="events-title">
     <h2 id="events-title">Recent events</h2>
@@ -165,7 +167,7 @@ export const RecentEvents = ({ state }: { state: State }) => (
           .slice(-8)
           .reverse()
           .map((item) => (
-            <li key={`${item.at} ${item.event} ${'name' in item ? item.name : ''}`}>
+            <li key={keyOf(item)}>
               <time>{time(item.at)}</time>
               <div>
                 <RichText>{describeUpdate(item, rejectedDuring(state, item))}</RichText>

@@ -4,19 +4,20 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import type { Schema } from '../../shared/schema';
 import { ApiError, fetchJson } from '../api';
+import { RadioGroup, StatusIcon } from '../components';
+import { count, duration, plural, time } from '../format';
+import { postJson, replaceData } from '../requests';
+import { NeedsScope } from '../session';
+import { RecentEvents } from './cluster';
 import { FAULTS, expected, type Fault } from './faults';
 import { useFeed } from './feed';
-import { count, duration, plural, time } from '../format';
-import { RecentEvents } from './cluster';
-import { RadioGroup, StatusIcon } from '../components';
-import { Axis, HatchPattern, type TimeRange } from './time_chart';
 import { Rows } from './rows';
 import type { Cluster } from './state';
-import { NeedsScope } from '../session';
-import { postJson, replaceData } from '../requests';
+import { Axis, HatchPattern, type TimeRange } from './time_chart';
 
 type Audit = NonNullable<FaultState['audit']>;
 export type FaultState = Schema<'FaultInjection'>;
+type Process = FaultState['processes'][number];
 type Action = Schema<'FaultAction'>;
 
 const PATH = '/admin/v1/faults';
@@ -67,6 +68,14 @@ function AuditPanel({ audit, now }: { audit: Audit | null; now: number }) {
   );
 }
 
+function buttonLabel({ name, running, fault: active }: Process, fault: Fault) {
+  if (active) return `${name} is ${FAULTS[active].done}`;
+  return running ? `${FAULTS[fault].name} ${name}` : `${name} is starting`;
+}
+
+const describeEffect = ({ name, possible }: Process, fault: Fault, cluster: Cluster) =>
+  possible.includes(fault) ? expected(fault, name, cluster) : 'Not available: it is not reached over the network.';
+
 interface ProcessesProps {
   faultState: FaultState;
   fault: Fault;
@@ -78,7 +87,8 @@ interface ProcessesProps {
 // pointer.
 const Processes = ({ faultState: { processes }, fault, cluster, act }: ProcessesProps) => (
   <ul className="processes">
-    {processes.map(({ name, running, possible, fault: active, remaining_ms }) => {
+    {processes.map((process) => {
+      const { name, running, possible, fault: active, remaining_ms } = process;
       const unavailable = active !== null || !running || !possible.includes(fault);
       return (
         <li key={name}>
@@ -87,11 +97,7 @@ const Processes = ({ faultState: { processes }, fault, cluster, act }: Processes
             aria-disabled={unavailable}
             onClick={() => unavailable || act({ action: fault, process: name })}
           >
-            {active
-              ? `${name} is ${FAULTS[active].done}`
-              : running
-                ? `${FAULTS[fault].name} ${name}`
-                : `${name} is starting`}
+            {buttonLabel(process, fault)}
           </button>
           {active ? (
             <span>
@@ -101,11 +107,7 @@ const Processes = ({ faultState: { processes }, fault, cluster, act }: Processes
               </button>
             </span>
           ) : (
-            <span>
-              {possible.includes(fault)
-                ? expected(fault, name, cluster)
-                : 'Not available: it is not reached over the network.'}
-            </span>
+            <span>{describeEffect(process, fault, cluster)}</span>
           )}
         </li>
       );
@@ -135,7 +137,7 @@ const DemoLoad = ({
         <>
           {plural(accepted, 'order')} accepted, {count(waiting)} awaiting a response,{' '}
           {plural(retries, 'retry', 'retries')}
-          {rejected > 0 ? `, ${count(rejected)} abandoned or rejected` : ''}.
+          {rejected > 0 && `, ${count(rejected)} abandoned or rejected`}.
         </>
       )}
     </p>

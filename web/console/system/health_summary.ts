@@ -2,9 +2,19 @@
 //
 // Levels: ok (no action), wait (degraded, but self-healing or not urgent), bad (act now), unknown
 // (no current data).
+import { duration, joinNames, plural, time } from '../format';
 import { HUNG_PROCESS_ADVICE, describeOutage } from './service_outage';
-import { joinNames, duration, plural, time } from '../format';
-import { isDown, leaderOf, nameOf, quorumOf, currentInterval, type Sample, type Service, type State } from './state';
+import {
+  currentInterval,
+  isDown,
+  leaderOf,
+  nameOf,
+  quorumOf,
+  type Cluster,
+  type Sample,
+  type Service,
+  type State,
+} from './state';
 
 export type Level = 'ok' | 'wait' | 'bad' | 'unknown';
 export interface HealthSummary {
@@ -23,6 +33,9 @@ export const MAX_LAG_ENTRIES = 100; // A member that lags by more entries would 
 const IMPAIRED_BACKUP = ['stale', 'unreachable', 'wal_gap', 'failing'];
 
 const describeDown = (names: string[]) => `${joinNames(names)} ${names.length === 1 ? 'is' : 'are'} down`;
+
+// Orders are not called safe, because the members, the database and the backup may share one disk.
+const ACCEPTING = 'Orders are accepted';
 
 const EXECUTORS_DISABLED: HealthSummary = {
   level: 'bad',
@@ -67,14 +80,12 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
       advice: 'Wait.',
     };
   if (now - received_at > STALE_MS) return staleSummary(received_at, now);
-  const second = state.seconds.at(-1);
 
   if (cluster.backup.state === 'drill') return DRILL;
 
   // Checked early, because members behind a forced-open breaker appear unreachable although they
   // are healthy.
-  const forcedOpen = cluster.forced_open ?? [];
-  if (forcedOpen.some((breaker) => breaker.startsWith('executor/'))) return EXECUTORS_DISABLED;
+  if (cluster.forced_open?.some((breaker) => breaker.startsWith('executor/'))) return EXECUTORS_DISABLED;
 
   if (cluster.closed) {
     return {
@@ -85,6 +96,16 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
       advice: 'It stays closed until an operator acts:',
     };
   }
+  return (
+    consensusProblem(state, cluster, now) ??
+    checkoutProblem(state, cluster) ??
+    degradation(state, cluster, now) ??
+    healthySummary(state, cluster)
+  );
+}
+
+// Returns undefined if the cluster has a quorum and exactly one leader.
+function consensusProblem(state: State, cluster: Cluster, now: number): HealthSummary | undefined {
   if (cluster.leader_conflict) {
     return {
       level: 'bad',
@@ -128,14 +149,17 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
       advice: 'None. This takes about a second.',
     };
   }
+}
 
+// Returns what stops or delays orders although the cluster has a leader.
+function checkoutProblem(state: State, cluster: Cluster): HealthSummary | undefined {
   const requiredDown = cluster.services.filter(isRequiredAndDown);
   if (
-    forcedOpen.some((breaker) => breaker.endsWith('/execution')) &&
+    cluster.forced_open?.some((breaker) => breaker.endsWith('/execution')) &&
     requiredDown.every(({ name }) => name === 'inventory')
   )
     return EXECUTION_DISABLED;
-  if (requiredDown.length > 0) return outageSummary(requiredDown, second);
+  if (requiredDown.length > 0) return outageSummary(requiredDown, state.seconds.at(-1));
 
   // Every process is healthy, but all checkouts are rejected, for example because of a forced
   // breaker or a full disk.
@@ -150,28 +174,35 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
       advice: 'To diagnose: `./bookstore cluster why`',
     };
   }
+}
 
+function describeReplication(cluster: Cluster) {
   const current = cluster.members.filter(
     ({ role, behind }) => ['leader', 'follower'].includes(role) && behind <= MAX_LAG_ENTRIES,
   ).length;
-  const leaderText = `${leader} is the leader, and each order is in the log of ${plural(Math.max(quorum, current), 'member')}.`;
-  // Orders are not called safe, because the members, the database and the backup may share one disk.
-  const headline = 'Orders are accepted';
+  return `${leaderOf(cluster)} is the leader, and each order is in the log of ${plural(Math.max(quorumOf(cluster), current), 'member')}.`;
+}
+
+// Returns the most severe problem that does not stop orders.
+function degradation(state: State, cluster: Cluster, now: number): HealthSummary | undefined {
+  const leaderText = describeReplication(cluster);
   if (IMPAIRED_BACKUP.includes(cluster.backup.state))
     return {
       level: 'bad',
-      headline,
+      headline: ACCEPTING,
       issue: 'The backup needs attention',
       detail: leaderText,
       advice: 'A lost disk could cost recent orders:',
     };
+  const down = cluster.members.filter(isDown);
   if (down.length > 0) {
+    const reachable = cluster.members.length - down.length;
     const down_ms = Math.max(...down.map((member) => now - (currentInterval(state, nameOf(member))?.from ?? now)));
     return {
       level: 'wait',
-      headline,
+      headline: ACCEPTING,
       issue: describeDown(down.map(nameOf)),
-      detail: reachable === quorum ? `${leaderText} One more failure would pause checkout.` : leaderText,
+      detail: reachable === quorumOf(cluster) ? `${leaderText} One more failure would pause checkout.` : leaderText,
       advice:
         down_ms < RESTART_GRACE_MS
           ? `None yet: a crashed process restarts automatically. ${HUNG_PROCESS_ADVICE}`
@@ -182,29 +213,39 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
   if (optional.length > 0)
     return {
       level: 'wait',
-      headline,
+      headline: ACCEPTING,
       detail: `${leaderText} Checkout is degraded; see Breakers.`,
       ...describeServices(optional),
     };
   if (cluster.warnings?.length)
-    return { level: 'wait', headline, issue: 'There are warnings', detail: leaderText, advice: 'Review the warnings:' };
+    return {
+      level: 'wait',
+      headline: ACCEPTING,
+      issue: 'There are warnings',
+      detail: leaderText,
+      advice: 'Review the warnings:',
+    };
   if (cluster.issues?.length)
     return {
       level: 'wait',
-      headline,
+      headline: ACCEPTING,
       issue: 'The cluster needs attention',
       detail: leaderText,
       advice: 'Review the problems:',
     };
-  const waiting = second?.waiting;
-  if (waiting === null)
+  if (state.seconds.at(-1)?.waiting === null)
     return {
       level: 'wait',
-      headline,
+      headline: ACCEPTING,
       issue: 'Unfinished orders could not be counted',
       detail: leaderText,
       advice: 'To diagnose: `./bookstore cluster why`',
     };
+}
+
+function healthySummary(state: State, cluster: Cluster): HealthSummary {
+  const leaderText = describeReplication(cluster);
+  const waiting = state.seconds.at(-1)?.waiting;
   if (waiting?.has_orders === false) {
     return {
       level: 'ok',
@@ -217,7 +258,7 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
   const pending = (waiting?.needs_attention.orders ?? 0) + (waiting?.in_review.orders ?? 0);
   return {
     level: 'ok',
-    headline,
+    headline: ACCEPTING,
     issue: '',
     detail: leaderText,
     advice: pending > 0 ? 'Nothing urgent. Pending:' : 'None for the platform.',

@@ -1,12 +1,34 @@
 // Table of the last hour's leader changes, as observed by the orchestrator that serves this page.
 import type { Schema } from '../../shared/schema';
-import { useResource } from '../requests';
-import { count, duration, time } from '../format';
 import { RichText } from '../components';
+import { count, duration, time } from '../format';
+import { useResource } from '../requests';
 import { nameOf } from './state';
 
 const SHOWN = 12;
 const name = (id: number) => nameOf({ id, address: '' });
+
+function Row({ change }: { change: Schema<'LeaderChangeList'>['items'][number] }) {
+  const { at, leader: id, term, previous_leader, leaderless_ms } = change;
+  return (
+    <tr>
+      <td>
+        <time>{time(at)}</time>
+      </td>
+      <th scope="row">
+        <RichText>{name(id)}</RichText>
+      </th>
+      <td>term {count(term)}</td>
+      <td>
+        {previous_leader === null ? (
+          'already leader when monitoring started'
+        ) : (
+          <RichText>{`after ${name(previous_leader)}; no leader for at most ${duration(leaderless_ms)}`}</RichText>
+        )}
+      </td>
+    </tr>
+  );
+}
 
 // `leader` is the current leader. The list is reloaded when it changes.
 export function Leaders({ leader }: { leader?: string }) {
@@ -30,23 +52,8 @@ export function Leaders({ leader }: { leader?: string }) {
             </tr>
           </thead>
           <tbody>
-            {changes.slice(0, SHOWN).map(({ at, leader: id, term, previous_leader, leaderless_ms }) => (
-              <tr key={term}>
-                <td>
-                  <time>{time(at)}</time>
-                </td>
-                <th scope="row">
-                  <RichText>{name(id)}</RichText>
-                </th>
-                <td>term {count(term)}</td>
-                <td>
-                  {previous_leader === null ? (
-                    'already leader when monitoring started'
-                  ) : (
-                    <RichText>{`after ${name(previous_leader)}; no leader for at most ${duration(leaderless_ms)}`}</RichText>
-                  )}
-                </td>
-              </tr>
+            {changes.slice(0, SHOWN).map((change) => (
+              <Row key={change.term} change={change} />
             ))}
           </tbody>
         </table>

@@ -1,12 +1,12 @@
 // Chart rows for the cluster members, services, throughput, latency and queues, on a shared time
 // axis.
 import type { ReactNode } from 'react';
-import { describeOutage } from './service_outage';
+import { StatusIcon } from '../components';
 import { count, duration } from '../format';
 import { MAX_LAG_ENTRIES } from './health_summary';
-import { StatusIcon } from '../components';
+import { describeOutage } from './service_outage';
+import { nameOf, type Interval, type Member, type Sample, type Service, type State } from './state';
 import { Curve, Lane, ceiling, type Line, type TimeRange } from './time_chart';
-import { nameOf, type Member, type Sample, type Service, type State } from './state';
 
 interface RowProps {
   kind?: string;
@@ -52,6 +52,15 @@ function memberState(member: Member): keyof typeof MEMBER_STATES {
 type Lanes = State['lanes'];
 const intervalAt = (lanes: Lanes, name: string, at: number) => lanes[name]?.findLast(({ from }) => from <= at);
 
+function describeMember(member: Member, interval: Interval | undefined, at: number) {
+  const kind = memberState(member);
+  if (kind === 'down')
+    return interval && `for ${interval.startUnknown ? 'at least ' : ''}${duration(at - interval.from)}`;
+  if (kind === 'lead') return `term ${count(member.term)}`;
+  if (kind === member.role) return 'does not vote';
+  return member.behind > 2 ? `${count(member.behind)} entries behind` : 'up to date';
+}
+
 function MemberRow({
   range,
   second,
@@ -66,10 +75,6 @@ function MemberRow({
   const name = nameOf(member);
   const kind = memberState(member);
   const [icon, label] = MEMBER_STATES[kind];
-  const interval = intervalAt(lanes, name, second.at);
-  // 0 means no write in the last minute.
-  const down = interval && `for ${interval.startUnknown ? 'at least ' : ''}${duration(second.at - interval.from)}`;
-  const behind = member.behind > 2 ? `${count(member.behind)} entries behind` : 'up to date';
   return (
     <Row
       kind={kind}
@@ -79,15 +84,7 @@ function MemberRow({
           <b>{name}</b> <span className="row-status">{label}</span>
         </>
       }
-      details={
-        kind === 'down'
-          ? down
-          : kind === 'lead'
-            ? `term ${count(member.term)}`
-            : kind === member.role
-              ? 'does not vote'
-              : behind
-      }
+      details={describeMember(member, intervalAt(lanes, name, second.at), second.at)}
     >
       <Lane range={range} intervals={lanes[name] ?? []} />
     </Row>

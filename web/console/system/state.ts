@@ -53,8 +53,10 @@ export const INITIAL_STATE: State = {
 export const HISTORY_MS = 300_000;
 
 // Returns the member's process name, as used in the logs.
-export const nameOf = ({ id, address }: Pick<Member, 'id' | 'address'>) =>
-  id === 0 ? address : id === 1 ? 'executor' : `executor-${id}`;
+export function nameOf({ id, address }: Pick<Member, 'id' | 'address'>) {
+  if (id === 0) return address;
+  return id === 1 ? 'executor' : `executor-${id}`;
+}
 
 export const leaderOf = (cluster: Cluster) => {
   const leader = cluster.members.find(({ role }) => role === 'leader');

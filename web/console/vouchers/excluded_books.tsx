@@ -6,55 +6,36 @@ import { Field } from '../field';
 import { conditionSuffix } from '../format';
 import type { ExcludedBook } from './voucher_fields';
 
-export function ExcludedBooks({
-  books,
-  error,
-  onChange,
-}: {
+interface Props {
   books: ExcludedBook[];
   error?: string;
   onChange: (books: ExcludedBook[]) => void;
-}) {
+}
+
+interface SearchResult {
+  found?: BookRecord[];
+  message?: string;
+}
+
+async function searchBooks(text: string): Promise<SearchResult> {
+  if (!text) return {};
+  return findBooks(text).then(
+    (found) => ({ found, message: found.length === 0 ? `No book matches “${text}”.` : '' }),
+    (failure) => ({ message: errorMessage(failure) }),
+  );
+}
+
+function BookSearch({ books, error, onChange }: Props) {
   const [text, setText] = useState('');
-  const [{ found = [], message = '' }, setResult] = useState<{ found?: BookRecord[]; message?: string }>({});
+  const [{ found = [], message = '' }, setResult] = useState<SearchResult>({});
   const latest = useRef(0);
-  const fieldset = useRef<HTMLFieldSetElement>(null);
   const search = async () => {
     const request = ++latest.current;
-    const result = !text.trim()
-      ? {}
-      : await findBooks(text.trim()).then(
-          (matches) => ({ found: matches, message: matches.length === 0 ? `No book matches “${text.trim()}”.` : '' }),
-          (failure) => ({ message: errorMessage(failure) }),
-        );
+    const result = await searchBooks(text.trim());
     if (request === latest.current) setResult(result);
   };
-  // The pressed button disappears, so the focus returns to the search field.
-  const change = (next: ExcludedBook[]) => {
-    onChange(next);
-    fieldset.current?.querySelector('input')?.focus({ preventScroll: true });
-  };
   return (
-    <fieldset ref={fieldset}>
-      <legend>Excluded books</legend>
-      {books.length === 0 && <p>None. The voucher applies to every book.</p>}
-      <ul className="excluded">
-        {books.map(({ id, title }) => (
-          <li key={id}>
-            <span>
-              <bdi>{title ?? 'No longer in the catalogue'}</bdi> <code>{id}</code>
-            </span>
-            <button
-              type="button"
-              className="button text"
-              aria-label={`Remove ${title ?? id}`}
-              onClick={() => change(books.filter((book) => book.id !== id))}
-            >
-              Remove
-            </button>
-          </li>
-        ))}
-      </ul>
+    <>
       <div
         className="book-search"
         onKeyDown={(event) => {
@@ -89,13 +70,46 @@ export function ExcludedBooks({
                 type="button"
                 className="button text"
                 aria-label={`Exclude ${title}`}
-                onClick={() => change([...books, { id, title }])}
+                onClick={() => onChange([...books, { id, title }])}
               >
                 Exclude
               </button>
             </li>
           ))}
       </ul>
+    </>
+  );
+}
+
+export function ExcludedBooks({ books, error, onChange }: Props) {
+  const fieldset = useRef<HTMLFieldSetElement>(null);
+  // The pressed button disappears, so the focus returns to the search field.
+  const change = (next: ExcludedBook[]) => {
+    onChange(next);
+    fieldset.current?.querySelector('input')?.focus({ preventScroll: true });
+  };
+  return (
+    <fieldset ref={fieldset}>
+      <legend>Excluded books</legend>
+      {books.length === 0 && <p>None. The voucher applies to every book.</p>}
+      <ul className="excluded">
+        {books.map(({ id, title }) => (
+          <li key={id}>
+            <span>
+              <bdi>{title ?? 'No longer in the catalogue'}</bdi> <code>{id}</code>
+            </span>
+            <button
+              type="button"
+              className="button text"
+              aria-label={`Remove ${title ?? id}`}
+              onClick={() => change(books.filter((book) => book.id !== id))}
+            >
+              Remove
+            </button>
+          </li>
+        ))}
+      </ul>
+      <BookSearch books={books} error={error} onChange={change} />
     </fieldset>
   );
 }

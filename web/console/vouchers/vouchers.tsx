@@ -4,7 +4,7 @@ import { money } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
 import { fetchJson } from '../api';
 import { catalogueCurrency } from '../books';
-import { DamageMark } from '../components';
+import { DamageMark, LoadError } from '../components';
 import { count, day, plural } from '../format';
 import { onFields, useChange, usePages } from '../requests';
 import { NeedsScope } from '../session';
@@ -65,6 +65,58 @@ function Row({ voucher, edit, remove }: { voucher: Voucher; edit: () => void; re
   );
 }
 
+interface VoucherTableProps {
+  vouchers: Voucher[];
+  search: string;
+  edit: (voucher: Voucher) => void;
+  remove: (voucher: Voucher) => void;
+}
+
+function VoucherTable({ vouchers, search, edit, remove }: VoucherTableProps) {
+  if (vouchers.length === 0)
+    return <p className="soft">{search ? `No code contains “${search}”.` : 'There are no vouchers yet.'}</p>;
+  return (
+    <div className="scroll" tabIndex={0} role="region" aria-label="Vouchers">
+      <table>
+        <thead>
+          <tr>
+            {COLUMNS.map((name) => (
+              <th key={name} scope="col">
+                {name}
+              </th>
+            ))}
+            <th scope="col">
+              <span className="visually-hidden">Actions</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {vouchers.map((voucher) => (
+            <Row key={voucher.id} voucher={voucher} edit={() => edit(voucher)} remove={() => remove(voucher)} />
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+const CodeSearch = ({ search, onSearch }: { search: string; onSearch: (code: string) => void }) => (
+  <form role="search" onSubmit={onFields(({ code }) => onSearch(code.trim()))}>
+    <div className="field">
+      <label htmlFor="voucher-search">Find a code</label>
+      <input
+        id="voucher-search"
+        name="code"
+        defaultValue={search}
+        maxLength={32}
+        autoComplete="off"
+        spellCheck={false}
+      />
+    </div>
+    <button className="button second">Find</button>
+  </form>
+);
+
 async function removeVoucher({ id, code }: Voucher) {
   const kept = await fetchJson<Voucher | null>(`${VOUCHERS}/${id}`, { method: 'DELETE' });
   return kept ? `${code} is disabled. It stays in the list because orders have used it.` : `${code} is deleted.`;
@@ -107,60 +159,15 @@ function VoucherList() {
             <button className="button" onClick={() => edit({})}>
               New voucher
             </button>
-            <form role="search" onSubmit={onFields(({ code }) => setSearch(code.trim()))}>
-              <div className="field">
-                <label htmlFor="voucher-search">Find a code</label>
-                <input
-                  id="voucher-search"
-                  name="code"
-                  defaultValue={search}
-                  maxLength={32}
-                  autoComplete="off"
-                  spellCheck={false}
-                />
-              </div>
-              <button className="button second">Find</button>
-            </form>
+            <CodeSearch search={search} onSearch={setSearch} />
           </div>
-          {page?.items.length === 0 && (
-            <p className="soft">{search ? `No code contains “${search}”.` : 'There are no vouchers yet.'}</p>
-          )}
-          {page && page.items.length > 0 && (
-            <div className="scroll" tabIndex={0} role="region" aria-label="Vouchers">
-              <table>
-                <thead>
-                  <tr>
-                    {COLUMNS.map((name) => (
-                      <th key={name} scope="col">
-                        {name}
-                      </th>
-                    ))}
-                    <th scope="col">
-                      <span className="visually-hidden">Actions</span>
-                    </th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {page.items.map((voucher) => (
-                    <Row key={voucher.id} voucher={voucher} edit={() => edit(voucher)} remove={() => remove(voucher)} />
-                  ))}
-                </tbody>
-              </table>
-            </div>
-          )}
+          {page && <VoucherTable vouchers={page.items} search={search} edit={edit} remove={remove} />}
           {page?.next_cursor && (
             <button className="button text" onClick={loadMore}>
               Show older vouchers
             </button>
           )}
-          {error && (
-            <p role="alert">
-              {error}{' '}
-              <button className="button text" onClick={reload}>
-                Retry
-              </button>
-            </p>
-          )}
+          <LoadError error={error} retry={reload} />
         </>
       )}
     </>

@@ -1,6 +1,7 @@
 // Converts between a book of the admin API and the texts of the editor's form. Has no side effects.
 import { plain } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
+import type { Complete } from '../api';
 import type { BookRecord } from '../books';
 import { minorUnits, narrow } from '../parse';
 
@@ -33,47 +34,48 @@ export const ROLES: Record<Schema<'ContributorRole'>, string> = {
   other: 'Other',
 };
 
+// The fields that a PUT may omit without clearing anything.
+type KeptByServer = 'revision' | 'on_hand' | 'committed' | 'available' | 'protected_fields' | 'release_fields';
+type EditedRecord = Complete<Omit<BookRecord, KeptByServer>>;
+
+// Add a new field of BookRecord to the list for its type, or convert it in textsOf() and recordOf().
+// Both fail the type check until then.
 const TEXTS = [
   'id',
   'isbn13',
   'title',
   'subtitle',
   'publisher',
-  'binding',
   'publication_date',
   'language',
   'description',
-  'supplier_availability',
-  'condition',
   'condition_note',
   'cover_url',
   'edition',
   'shelf_location',
   'embargo_date',
 ] as const;
+const CHOICES = ['binding', 'supplier_availability', 'condition'] as const;
 const INTEGERS = ['year', 'stock', 'page_count', 'sales_rank'] as const;
 const LISTS = ['authors', 'other_titles', 'subjects', 'barcodes'] as const;
 
 // A field is named by its JSON Pointer, without the first slash. A list has one item per line.
 export type FieldName =
-  | (typeof TEXTS)[number]
-  | (typeof LISTS)[number]
-  | (typeof INTEGERS)[number]
-  | 'staff_pick'
-  | 'series/name'
-  | 'series/volume'
-  | 'price/minor'
-  | 'price/currency';
+  | Exclude<keyof EditedRecord, 'contributors' | 'series' | 'price'>
+  | `series/${keyof Schema<'Series'>}`
+  | `price/${keyof Schema<'Money'>}`;
 export type Texts = Record<FieldName, string>;
 export type FieldErrors = Partial<Record<FieldName | 'contributors', string>>;
 
+// Unlike Object.fromEntries(), keeps the names in the result's type.
+const mapNames = <Name extends string, Value>(names: readonly Name[], valueOf: (name: Name) => Value) =>
+  Object.fromEntries(names.map((name) => [name, valueOf(name)])) as Record<Name, Value>;
+
 export function textsOf(book: BookRecord): Texts {
-  const simple = Object.fromEntries([
-    ...[...TEXTS, ...INTEGERS].map((name) => [name, `${book[name] ?? ''}`]),
-    ...LISTS.map((name) => [name, book[name]?.join('\n') ?? '']),
-  ]) as Texts;
+  const simple = mapNames([...TEXTS, ...CHOICES, ...INTEGERS], (name) => `${book[name] ?? ''}`);
   return {
     ...simple,
+    ...mapNames(LISTS, (name) => book[name]?.join('\n') ?? ''),
     language: simple.language === 'und' ? '' : simple.language,
     condition: simple.condition || 'new',
     staff_pick: book.staff_pick ? 'yes' : '',
@@ -99,14 +101,15 @@ export function recordOf(texts: Texts, contributors: Contributor[]): { book: Boo
   if (minor === null)
     errors['price/minor'] =
       `Must be an amount such as ${plain({ currency, minor: 1250 })}, without thousands separators.`;
-  const book = {
-    ...Object.fromEntries(TEXTS.map((name) => [name, texts[name].trim() || undefined])),
-    ...Object.fromEntries(LISTS.map((name) => [name, texts[name].split('\n')])),
-    ...Object.fromEntries(INTEGERS.map((name) => [name, integer(name)])),
+  const book: EditedRecord = {
+    ...mapNames(TEXTS, (name) => texts[name].trim() || undefined),
+    ...(mapNames(CHOICES, (name) => texts[name] || undefined) as Pick<EditedRecord, (typeof CHOICES)[number]>),
+    ...mapNames(LISTS, (name) => texts[name].split('\n')),
+    ...mapNames(INTEGERS, integer),
     title: texts.title,
     contributors,
     staff_pick: texts.staff_pick === 'yes',
-    series: { name: texts['series/name'], volume: texts['series/volume'] },
+    series: { name: texts['series/name'], volume: texts['series/volume'] } satisfies Complete<Schema<'Series'>>,
     price: { currency, minor: minor ?? 0 },
   };
   return { book, errors };

@@ -1,5 +1,6 @@
 // The forms that correct a paid order: its recipient and e-mail address, and a shipment's tracking data.
 import { useState } from 'react';
+import type { Schema } from '../../shared/schema';
 import type { Order } from '../api';
 import { Field } from '../field';
 import { SubmissionForm, SubmitOrCancel, useSubmission } from '../submission';
@@ -9,16 +10,18 @@ import type { Shipment } from './types';
 
 type FormProps = ActionProps & { onClose: () => void };
 
-interface CorrectionProps extends FormProps {
+// A correction replaces all its fields. `Name` lists them from the request's schema, so that a field
+// without a label or a stored value fails the type check.
+interface CorrectionProps<Name extends string> extends FormProps {
   name: string;
   path: string; // Below the order.
-  labels: Texts;
-  initial: Partial<Texts>;
+  labels: Record<Name, string>;
+  initial: Record<Name, string | null | undefined>;
   requestOf?: (texts: Texts) => object;
   note: string;
 }
 
-function CorrectionForm({
+function CorrectionForm<Name extends string>({
   fulfilment,
   report,
   onClose,
@@ -28,12 +31,11 @@ function CorrectionForm({
   initial,
   requestOf = (texts) => texts,
   note,
-}: CorrectionProps) {
+}: CorrectionProps<Name>) {
+  const fields = Object.keys(labels) as Name[];
   // The form keeps the version that it was filled from, so that it cannot undo another operator's correction.
   const [version] = useState(fulfilment.version);
-  const [texts, setTexts] = useState(() =>
-    Object.fromEntries(Object.keys(labels).map((field) => [field, initial[field] ?? ''])),
-  );
+  const [texts, setTexts] = useState(() => Object.fromEntries(fields.map((field) => [field, initial[field] ?? ''])));
   const finish: typeof report = (...outcome) => {
     onClose();
     report(...outcome);
@@ -54,10 +56,10 @@ function CorrectionForm({
     >
       <p>{note}</p>
       <div className="book-fields">
-        {Object.entries(labels).map(([field, label]) => (
+        {fields.map((field) => (
           <Field
             key={field}
-            label={label}
+            label={labels[field]}
             wide
             value={texts[field]}
             error={errorOf(field)}
@@ -73,7 +75,7 @@ export const TrackingForm = ({
   shipment: { id, carrier, tracking_number, tracking_url },
   ...props
 }: FormProps & { shipment: Shipment }) => (
-  <CorrectionForm
+  <CorrectionForm<Exclude<keyof Schema<'TrackingRequest'>, 'version'>>
     {...props}
     name="Tracking"
     path={`shipments/${id}/tracking`}
@@ -84,7 +86,7 @@ export const TrackingForm = ({
 );
 
 export const EmailForm = ({ order, ...props }: FormProps & { order: Order }) => (
-  <CorrectionForm
+  <CorrectionForm<'email'>
     {...props}
     name="E-mail address"
     path="recipient"
@@ -105,15 +107,13 @@ const ADDRESS_LABELS = {
 };
 
 export const RecipientForm = ({ order: { operator }, ...props }: FormProps & { order: Order }) => (
-  <CorrectionForm
+  <CorrectionForm<keyof Schema<'ShippingAddress'>>
     {...props}
     name="Recipient"
     path="recipient"
     labels={ADDRESS_LABELS}
     requestOf={(shipping_address) => ({ shipping_address })}
-    initial={
-      { name: operator.customer.name, ...(operator.shipping_address ?? operator.billing_address) } as Partial<Texts>
-    }
+    initial={{ name: operator.customer.name, ...(operator.shipping_address ?? operator.billing_address) }}
     note="The tax and the delivery price must stay the same. Fraud detection does not check the new address."
   />
 );

@@ -1,11 +1,15 @@
 // Converts between a voucher of the admin API and the texts of its form. Has no side effects.
 import { money, plain } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
+import type { Complete } from '../api';
 import { isoDay, percent, startOfDay } from '../format';
 import { minorUnits, narrow } from '../parse';
 
 export type Voucher = Schema<'Voucher'>;
-export type VoucherInput = Schema<'VoucherInput'>;
+type IgnoredByServer = 'id' | 'version' | 'status' | 'uses' | 'created_at';
+export type VoucherInput = Complete<Omit<Schema<'VoucherInput'>, IgnoredByServer>>;
+// The part that the form holds as texts.
+type TextInput = Omit<VoucherInput, 'used_only' | 'disabled' | 'excluded_books'>;
 export type ExcludedBook = Schema<'ExcludedBook'>;
 
 // `kind` is 'percentage' or 'amount', and `lastDay` is YYYY-MM-DD in the shop's time zone.
@@ -39,7 +43,7 @@ function basisPointsOf(text: string) {
 
 // Returns the voucher to send, and the fields that could not be read. An unchanged last day keeps
 // the exact time of `original`.
-export function inputOf(texts: Texts, original: Partial<Voucher>): { input: VoucherInput; errors: FieldErrors } {
+export function inputOf(texts: Texts, original: Partial<Voucher>): { input: TextInput; errors: FieldErrors } {
   const errors: FieldErrors = {};
   const currency = narrow(texts.currency).toUpperCase();
   const amountIn = (name: 'value' | 'minimum') => {
@@ -48,19 +52,29 @@ export function inputOf(texts: Texts, original: Partial<Voucher>): { input: Vouc
       errors[name] = `Must be an amount such as ${plain({ currency, minor: 1250 })}, without thousands separators.`;
     return { currency, minor: minor ?? 0 };
   };
-  const input: VoucherInput = { code: narrow(texts.code) || undefined };
-  if (texts.kind === 'amount') input.amount = amountIn('value');
-  else if (!(input.percentage_basis_points = basisPointsOf(texts.value)))
-    errors.value = 'Must be a number from 0.01 to 100.';
-  if (narrow(texts.minimum)) input.minimum = amountIn('minimum');
-  if (narrow(texts.usesMax)) {
-    input.uses_max = Number(narrow(texts.usesMax));
-    if (!/^\d+$/.test(narrow(texts.usesMax))) errors.usesMax = 'Must be a whole number.';
-  }
-  if (texts.lastDay === lastDayOf(original.expires_at)) input.expires_at = original.expires_at;
-  else if (texts.lastDay && !(endOfDay(texts.lastDay).getTime() > Date.now()))
+  const percentage = () => {
+    const points = basisPointsOf(texts.value);
+    if (!points) errors.value = 'Must be a number from 0.01 to 100.';
+    return points;
+  };
+  const expiry = () => {
+    if (texts.lastDay === lastDayOf(original.expires_at)) return original.expires_at;
+    if (!texts.lastDay) return undefined;
+    const end = endOfDay(texts.lastDay);
+    if (end.getTime() > Date.now()) return end.toISOString();
     errors.lastDay = 'Must be today or later.';
-  else if (texts.lastDay) input.expires_at = endOfDay(texts.lastDay).toISOString();
+    return undefined;
+  };
+  const usesMax = narrow(texts.usesMax);
+  if (!/^\d*$/.test(usesMax)) errors.usesMax = 'Must be a whole number.';
+  const input: TextInput = {
+    code: narrow(texts.code) || undefined,
+    amount: texts.kind === 'amount' ? amountIn('value') : undefined,
+    percentage_basis_points: texts.kind === 'amount' ? undefined : percentage(),
+    minimum: narrow(texts.minimum) ? amountIn('minimum') : undefined,
+    uses_max: usesMax ? Number(usesMax) : undefined,
+    expires_at: expiry(),
+  };
   return { input, errors };
 }
 

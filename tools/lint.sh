@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: tools/lint.sh format|tidy [FILE...]|tidy_changed|scripts|web|workflows
+# Usage: tools/lint.sh format|tidy [FILE...]|tidy_changed|python|scripts|web|workflows
 # Runs one static check; `./bookstore test --suite lint` runs them all. Exits with 77 if the check
 # was skipped because an optional tool is missing.
 set -euo pipefail
@@ -27,6 +27,11 @@ lint_tidy_changed() {
   mapfile -t files < <(git diff --name-only --diff-filter=d "$base" -- '*.cc' '*.h')
   echo "clang-tidy: ${#files[@]} changed files"
   ((${#files[@]} == 0)) || lint_tidy "${files[@]}"
+}
+
+lint_python() {
+  git ls-files -z '*.py' | xargs -0 tools/pinned.sh ruff format --diff
+  git ls-files -z '*.py' | xargs -0 tools/pinned.sh ruff check
 }
 
 lint_scripts() {

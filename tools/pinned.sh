@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: tools/pinned.sh actionlint|buf|go|helm|node|oasdiff [ARGUMENT...]
+# Usage: tools/pinned.sh actionlint|buf|go|helm|node|oasdiff|ruff [ARGUMENT...]
 # Runs a program that Debian lacks in this version, and installs it into .cache on first use. Exits with 77, which marks a
 # test as skipped, if that needs micromamba and it is missing.
 set -euo pipefail
@@ -22,6 +22,13 @@ install_go() {
   rm -rf -- "$2/go"
 }
 
+# install_pypi REQUIREMENT FOLDER. The hashes are in tools/PROGRAM.requirements.txt.
+install_pypi() {
+  python3 -m venv "$2"
+  "$2/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: --require-hashes \
+    -r "$ROOT/tools/$program.requirements.txt"
+}
+
 program=${1-}
 case $program in
   actionlint) from=conda pin=actionlint=1.7.12 ;;
@@ -30,7 +37,8 @@ case $program in
   helm) from=conda pin=kubernetes-helm=4.2.0 ;;
   node) from=conda pin=nodejs=22.22.3 ;;
   oasdiff) from=go pin=github.com/oasdiff/oasdiff@v1.33.0 ;;
-  *) die "expected actionlint, buf, go, helm, node or oasdiff" ;;
+  ruff) from=pypi pin=$(grep -o '^ruff==[0-9.]*' "$ROOT/tools/ruff.requirements.txt") ;;
+  *) die "expected actionlint, buf, go, helm, node, oasdiff or ruff" ;;
 esac
 folder=$ROOT/.cache/$program-${pin##*[=@]}
 mkdir -p -- "$ROOT/.cache"

@@ -4,6 +4,7 @@
 Creates two platforms, adds the old orders to one of them with history.sql, and measures them in alternating runs of
 `./bookstore bench checkout`. Only one platform runs at a time.
 """
+
 import argparse
 import contextlib
 import json
@@ -44,9 +45,12 @@ def running(state, port):
 
 def cpu_ms_per_order(state, options):
     with running(state, options.http):
-        report = json.loads(bookstore(state, "bench", "checkout", "--rate", options.rate, "--seconds", options.seconds,
-                                      "--json"))
-    return sum(process["cpu_ms"] for name, process in report["processes"].items() if name != "bench") / report["accepted"]
+        report = json.loads(
+            bookstore(state, "bench", "checkout", "--rate", options.rate, "--seconds", options.seconds, "--json")
+        )
+    return (
+        sum(process["cpu_ms"] for name, process in report["processes"].items() if name != "bench") / report["accepted"]
+    )
 
 
 def main():
@@ -57,8 +61,10 @@ def main():
     parser.add_argument("--rate", type=int, default=100, help="orders per second")
     parser.add_argument("--http", type=int, default=18480, help="port of the temporary platforms")
     options = parser.parse_args()
-    with (tempfile.TemporaryDirectory(prefix="bookstore-empty-") as empty,
-          tempfile.TemporaryDirectory(prefix="bookstore-history-") as old):
+    with (
+        tempfile.TemporaryDirectory(prefix="bookstore-empty-") as empty,
+        tempfile.TemporaryDirectory(prefix="bookstore-history-") as old,
+    ):
         for state, orders in (empty, 0), (old, options.orders):
             os.chmod(state, 0o755)  # The PostgreSQL user must be able to enter the folder.
             print(f"creating a shop with {orders} old orders", file=sys.stderr)
@@ -68,8 +74,11 @@ def main():
         for pair in range(options.pairs):
             cpu_ms = {state: cpu_ms_per_order(state, options) for state in sorted((empty, old), reverse=pair % 2 == 1)}
             ratios.append(cpu_ms[old] / cpu_ms[empty])
-            print(f"pair {pair + 1}: {cpu_ms[empty]:.3f} ms per order in the empty shop, {cpu_ms[old]:.3f} ms with "
-                  f"{options.orders} old orders", flush=True)
+            print(
+                f"pair {pair + 1}: {cpu_ms[empty]:.3f} ms per order in the empty shop, {cpu_ms[old]:.3f} ms with "
+                f"{options.orders} old orders",
+                flush=True,
+            )
     print(f"median change of the CPU time per order: {statistics.median(ratios) - 1:+.1%}")
 
 

@@ -4,6 +4,7 @@
 Runs two temporary platforms with generated books, and sends each request to both in turn. A filter's values change with
 each request, so that most counts are not cached.
 """
+
 import argparse
 import contextlib
 import csv
@@ -26,11 +27,30 @@ sys.path.insert(0, str(FOLDER.parent / "tests" / "system" / "security"))
 from shop_client import checkout, checkout_body, request
 
 # A parameter without a value gets that of a random book.
-LISTS = ["sort=title", "sort=-title", "sort=price", "sort=-price", "sort=year", "sort=newest", "sort=featured&group=work",
-         "sort=newest&in_stock=true", "sort=newest&subject=mystery&in_stock=true", "subject", "author", "language",
-         "publisher&sort=price", "series", "max_price&sort=newest", "subject&in_stock=true&sort=newest",
-         "binding&max_price", "condition=used&max_price", "subject&language&sort=-price",
-         "subject&language&max_price&in_stock=true", "subject&sort=featured&group=work", "subject=unknown&max_price"]
+LISTS = [
+    "sort=title",
+    "sort=-title",
+    "sort=price",
+    "sort=-price",
+    "sort=year",
+    "sort=newest",
+    "sort=featured&group=work",
+    "sort=newest&in_stock=true",
+    "sort=newest&subject=mystery&in_stock=true",
+    "subject",
+    "author",
+    "language",
+    "publisher&sort=price",
+    "series",
+    "max_price&sort=newest",
+    "subject&in_stock=true&sort=newest",
+    "binding&max_price",
+    "condition=used&max_price",
+    "subject&language&sort=-price",
+    "subject&language&max_price&in_stock=true",
+    "subject&sort=featured&group=work",
+    "subject=unknown&max_price",
+]
 
 
 def sql(state, statement):
@@ -38,12 +58,18 @@ def sql(state, statement):
 
 
 def generate(titles, stocked_every):
-    text = subprocess.check_output([FOLDER.parent / "bookstore", "generate-catalogue", "--titles", str(titles)], text=True)
+    text = subprocess.check_output(
+        [FOLDER.parent / "bookstore", "generate-catalogue", "--titles", str(titles)], text=True
+    )
     books, choose = list(csv.DictReader(io.StringIO(text))), random.Random(1)
     for number, book in enumerate(books):
-        book.update(publisher=f"Press {int(choose.paretovariate(0.3)) % 1000}", binding=choose.choice(["hardcover", "paperback"]),
-                    series=f"Cycle {number // 50}" if number % 5 == 0 else "", condition="new" if number % 150 else "good",
-                    stock=0 if number % stocked_every else book["stock"])
+        book.update(
+            publisher=f"Press {int(choose.paretovariate(0.3)) % 1000}",
+            binding=choose.choice(["hardcover", "paperback"]),
+            series=f"Cycle {number // 50}" if number % 5 == 0 else "",
+            condition="new" if number % 150 else "good",
+            stock=0 if number % stocked_every else book["stock"],
+        )
     return books
 
 
@@ -59,8 +85,11 @@ def load(state, books, vectors):
         file.flush()
         started = time.monotonic()
         # Without the wrapper script, the import has no model and computes no vectors.
-        subprocess.run([FOLDER.parent / "build/release/bin/bookstore", "import", file.name, "--state", state],
-                       stdout=subprocess.DEVNULL, check=True)
+        subprocess.run(
+            [FOLDER.parent / "build/release/bin/bookstore", "import", file.name, "--state", state],
+            stdout=subprocess.DEVNULL,
+            check=True,
+        )
     print(f"{len(books)} titles: imported after {time.monotonic() - started:.0f} s", flush=True)
     while (embedded := int(sql(state, "SELECT count(*) FROM suggestions.book_embedding"))) < vectors:
         time.sleep(2)
@@ -69,10 +98,15 @@ def load(state, books, vectors):
 
 
 def list_path(kind, book, choose):
-    values = {**book, "subject": book["subjects"].split(";")[0], "author": book["authors"].split(";")[0],
-              "max_price": choose.randrange(600, 6000)}
-    return "/v1/books?" + "&".join(part if "=" in part else urllib.parse.urlencode({part: values[part]})
-                                   for part in kind.split("&"))
+    values = {
+        **book,
+        "subject": book["subjects"].split(";")[0],
+        "author": book["authors"].split(";")[0],
+        "max_price": choose.randrange(600, 6000),
+    }
+    return "/v1/books?" + "&".join(
+        part if "=" in part else urllib.parse.urlencode({part: values[part]}) for part in kind.split("&")
+    )
 
 
 def request_ms(port, path):
@@ -109,13 +143,17 @@ def compare_purchases(state, port, books):
             assert order["status"] == "completed", order
             times_ms[indexing].append(1000 * (time.perf_counter() - started))
     for indexing, times in times_ms.items():
-        print(f"purchase {'with' if indexing else 'without'} indexing: median {statistics.median(times):.0f} ms, "
-              f"maximum {max(times):.0f} ms")
+        print(
+            f"purchase {'with' if indexing else 'without'} indexing: median {statistics.median(times):.0f} ms, "
+            f"maximum {max(times):.0f} ms"
+        )
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
-    parser.add_argument("--titles", type=int, default=300_000, help="titles of the large catalogue; the small one has 3,000")
+    parser.add_argument(
+        "--titles", type=int, default=300_000, help="titles of the large catalogue; the small one has 3,000"
+    )
     parser.add_argument("--vectors", type=int, default=20_000, help="titles of the large catalogue that get a vector")
     parser.add_argument("--stocked-every", type=int, default=15, metavar="N", help="only every Nth title has copies")
     parser.add_argument("--http", type=int, default=18480, help="first of two ports for the platforms")

@@ -6,6 +6,7 @@ Restarts one platform in alternating pairs of runs, with tracing off and with sa
 same work in both runs of a pair, so the corrected figure divides by its CPU time to remove changes in the machine's
 speed.
 """
+
 import argparse
 import http.server
 import json
@@ -34,10 +35,14 @@ def measure(options, state, variables):
 
     def bookstore(*words):
         return subprocess.check_output([BOOKSTORE, *map(str, words), "--state", state], env=environment)
+
     try:
         bookstore("up", "--detach", "--http", options.http)
-        report = json.loads(bookstore("bench", "checkout", "--rate", options.rate, "--seconds", options.seconds,
-                                      "--warm-up", 2, "--json"))
+        report = json.loads(
+            bookstore(
+                "bench", "checkout", "--rate", options.rate, "--seconds", options.seconds, "--warm-up", 2, "--json"
+            )
+        )
     finally:
         bookstore("down")
     cpu_ms = {name: process["cpu_ms"] / report["accepted"] for name, process in report["processes"].items()}
@@ -59,8 +64,14 @@ def main():
     options = parser.parse_args()
     collector = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Collector)
     threading.Thread(target=collector.serve_forever, daemon=True).start()
-    settings = {"off": {}, "on": {"OTEL_EXPORTER_OTLP_ENDPOINT": f"http://127.0.0.1:{collector.server_port}",
-                                  "OTEL_TRACES_SAMPLER": "traceidratio", "OTEL_TRACES_SAMPLER_ARG": options.ratio}}
+    settings = {
+        "off": {},
+        "on": {
+            "OTEL_EXPORTER_OTLP_ENDPOINT": f"http://127.0.0.1:{collector.server_port}",
+            "OTEL_TRACES_SAMPLER": "traceidratio",
+            "OTEL_TRACES_SAMPLER_ARG": options.ratio,
+        },
+    }
     measured, corrected = [], []
     with tempfile.TemporaryDirectory(prefix="bookstore-tracing-") as state:
         os.chmod(state, 0o755)  # The PostgreSQL user must be able to enter the folder.

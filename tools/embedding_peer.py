@@ -9,6 +9,7 @@ Reads one JSON request per line from stdin and writes one JSON response per line
 All texts are encoded together: tokenized, padded in batches of 32 of similar length, pooled and
 normalised. The first line it prints is {"torch": VERSION, "onnxruntime": VERSION}.
 """
+
 import json
 import os
 import sys
@@ -47,8 +48,7 @@ class Torch:
         self.model.max_seq_length = TOKENS_MAX
 
     def encode(self, texts):
-        return self.model.encode(texts, batch_size=BATCH, normalize_embeddings=True,
-                                 show_progress_bar=False)
+        return self.model.encode(texts, batch_size=BATCH, normalize_embeddings=True, show_progress_bar=False)
 
 
 class OnnxRuntime:
@@ -59,8 +59,7 @@ class OnnxRuntime:
         options.intra_op_num_threads = THREADS
         options.inter_op_num_threads = 1
         options.graph_optimization_level = onnxruntime.GraphOptimizationLevel.ORT_ENABLE_ALL
-        self.session = onnxruntime.InferenceSession(self.export(), options,
-                                                    providers=["CPUExecutionProvider"])
+        self.session = onnxruntime.InferenceSession(self.export(), options, providers=["CPUExecutionProvider"])
         self.names = [given.name for given in self.session.get_inputs()]
         self.tokenizer = tokenizers.Tokenizer.from_file(os.path.join(MODEL, "tokenizer.json"))
         self.tokenizer.enable_truncation(TOKENS_MAX)
@@ -80,14 +79,21 @@ class OnnxRuntime:
                 self.model = model
 
             def forward(self, input_ids, attention_mask, token_type_ids):
-                return self.model(input_ids=input_ids, attention_mask=attention_mask,
-                                  token_type_ids=token_type_ids).last_hidden_state
+                return self.model(
+                    input_ids=input_ids, attention_mask=attention_mask, token_type_ids=token_type_ids
+                ).last_hidden_state
 
         names = ["input_ids", "attention_mask", "token_type_ids"]
-        torch.onnx.export(LastHidden(), (example, example, torch.zeros_like(example)),
-                          path + ".part", input_names=names, output_names=["last_hidden_state"],
-                          dynamic_axes={name: dynamic for name in names + ["last_hidden_state"]},
-                          opset_version=17, dynamo=False)
+        torch.onnx.export(
+            LastHidden(),
+            (example, example, torch.zeros_like(example)),
+            path + ".part",
+            input_names=names,
+            output_names=["last_hidden_state"],
+            dynamic_axes={name: dynamic for name in names + ["last_hidden_state"]},
+            opset_version=17,
+            dynamo=False,
+        )
         os.replace(path + ".part", path)
         return path
 
@@ -95,12 +101,11 @@ class OnnxRuntime:
         vectors = [None] * len(texts)
         order = sorted(range(len(texts)), key=lambda index: -len(texts[index]))
         for first in range(0, len(order), BATCH):
-            batch = order[first:first + BATCH]
+            batch = order[first : first + BATCH]
             encoded = self.tokenizer.encode_batch([texts[index] for index in batch])
             ids = numpy.array([one.ids for one in encoded], dtype=numpy.int64)
             mask = numpy.array([one.attention_mask for one in encoded], dtype=numpy.int64)
-            given = {"input_ids": ids, "attention_mask": mask,
-                     "token_type_ids": numpy.zeros_like(ids)}
+            given = {"input_ids": ids, "attention_mask": mask, "token_type_ids": numpy.zeros_like(ids)}
             hidden = self.session.run(None, {name: given[name] for name in self.names})[0]
             weights = mask[:, :, None].astype(numpy.float32)
             mean = (hidden * weights).sum(axis=1) / weights.sum(axis=1)
@@ -115,15 +120,14 @@ def main():
     responses = os.fdopen(os.dup(1), "w", buffering=1)
     os.dup2(2, 1)
     engines = {"torch": Torch(), "onnxruntime": OnnxRuntime()}
-    print(json.dumps({"torch": torch.__version__, "onnxruntime": onnxruntime.__version__}),
-          file=responses)
+    print(json.dumps({"torch": torch.__version__, "onnxruntime": onnxruntime.__version__}), file=responses)
     for line in sys.stdin:
         request = json.loads(line)
         started = time.perf_counter()
         with torch.inference_mode():
             vectors = engines[request["engine"]].encode(request["texts"])
         seconds = time.perf_counter() - started
-        shown = [[float(x) for x in vector] for vector in vectors[:request["show"]]]
+        shown = [[float(x) for x in vector] for vector in vectors[: request["show"]]]
         print(json.dumps({"seconds": seconds, "vectors": shown}), file=responses)
 
 

@@ -11,6 +11,7 @@ Copies required fields, postal patterns, regional postal prefixes and examples, 
 corrections below. The regular expressions are rewritten for codes without separators. In this
 script, d stands for a digit, l for a letter and c for either.
 """
+
 import json
 import pathlib
 import re
@@ -46,8 +47,7 @@ PATTERN_OVERRIDES = {
     "HN": "ddddd|lldddd",
     # Eircodes use digits and fifteen letters; the third character is a digit or the W of D6W
     # (https://www.eircode.ie). Dublin's old postal districts (4, D4, Dublin 6W) are still in use.
-    "IE": "[AC-FHKNPRTV-Y]d[0-9W]" + "[0-9AC-FHKNPRTV-Y]" * 4
-          + "|(D|DUBLIN)?([1-9]|[01]d|2[0-4]|6W)",
+    "IE": "[AC-FHKNPRTV-Y]d[0-9W]" + "[0-9AC-FHKNPRTV-Y]" * 4 + "|(D|DUBLIN)?([1-9]|[01]d|2[0-4]|6W)",
     "IN": "(1[1-9]|2[0-8]|3[0-46-9]|4d|5[0-36-9]|6[0-47-9]|7d|8[0-5]|9d)dddd",
     "IR": "ddddd(ddddd)?",
     "KZ": "dddddd|lddldld",
@@ -68,19 +68,58 @@ PATTERN_OVERRIDES = {
 EXTRA_PATTERNS = {"GB": "(ASCN|BBND|BIQQ|FIQQ|PCRN|SIQQ|STHL|TDCU|TKCA)1ZZ|GX111AA"}
 # Examples source_examples in the error message for an invalid code, where the source's first one is outdated.
 EXAMPLES = {
-    "AM": "0010", "AR": "C1425CLA", "BH": "317", "CR": "10101", "IE": "D02 AF30", "JP": "100-0001",
-    "KH": "120203", "MM": "1508203", "MT": "VLT 1117", "MU": "11106", "PE": "15001", "PY": "001015",
-    "RS": "11000", "RU": "101000", "SA": "12643-2121", "SV": "1101", "UA": "01001", "US": "94105",
-    "UZ": "100011", "VI": "00802", "VN": "10000",
+    "AM": "0010",
+    "AR": "C1425CLA",
+    "BH": "317",
+    "CR": "10101",
+    "IE": "D02 AF30",
+    "JP": "100-0001",
+    "KH": "120203",
+    "MM": "1508203",
+    "MT": "VLT 1117",
+    "MU": "11106",
+    "PE": "15001",
+    "PY": "001015",
+    "RS": "11000",
+    "RU": "101000",
+    "SA": "12643-2121",
+    "SV": "1101",
+    "UA": "01001",
+    "US": "94105",
+    "UZ": "100011",
+    "VI": "00802",
+    "VN": "10000",
 }
 
 # International vehicle registration codes (Vienna Convention on Road Traffic), which are often
 # written before European postal codes.
 VEHICLE_CODES = {
-    "AT": "A", "BA": "BIH", "BE": "B", "DE": "D", "EE": "EST", "ES": "E", "FI": "FIN", "FR": "F",
-    "HU": "H", "IE": "IRL", "IT": "I", "LI": "FL", "LU": "L", "ME": "MNE", "MK": "NMK", "NO": "N",
-    "PT": "P", "RS": "SRB", "SE": "S", "SI": "SLO", "SM": "RSM", "VA": "V", "XK": "RKS",
-    "AX": "FI", "FO": "DK", "GL": "DK",
+    "AT": "A",
+    "BA": "BIH",
+    "BE": "B",
+    "DE": "D",
+    "EE": "EST",
+    "ES": "E",
+    "FI": "FIN",
+    "FR": "F",
+    "HU": "H",
+    "IE": "IRL",
+    "IT": "I",
+    "LI": "FL",
+    "LU": "L",
+    "ME": "MNE",
+    "MK": "NMK",
+    "NO": "N",
+    "PT": "P",
+    "RS": "SRB",
+    "SE": "S",
+    "SI": "SLO",
+    "SM": "RSM",
+    "VA": "V",
+    "XK": "RKS",
+    "AX": "FI",
+    "FO": "DK",
+    "GL": "DK",
 }
 # Countries whose postal codes really start with the country code.
 PREFIX_IS_PART_OF_CODE = {"GG", "IM", "JE"}
@@ -97,19 +136,18 @@ POSTAL_CODE_OPTIONAL = {"BL", "CN", "FK", "GS", "IO", "MF", "PM", "PN", "SH", "T
 # accepted too, because delivery areas cross borders (Jennings in New South Wales has a Queensland
 # code). DC and WA are not adjacent, but both are written as "Washington".
 NEIGHBOURS = {
-    "AU": "ACT-NSW JBT-NSW ACT-JBT NSW-QLD NSW-VIC NSW-SA NT-QLD NT-SA NT-WA QLD-SA SA-VIC SA-WA "
-          "TAS-VIC",
+    "AU": "ACT-NSW JBT-NSW ACT-JBT NSW-QLD NSW-VIC NSW-SA NT-QLD NT-SA NT-WA QLD-SA SA-VIC SA-WA TAS-VIC",
     "CA": "AB-BC AB-NT AB-SK BC-NT BC-YT MB-NU MB-ON MB-SK NB-NS NB-PE NB-QC NL-QC NS-PE "
-          "NT-NU NT-SK NT-YT NU-SK NU-QC NU-NL ON-QC ON-NU",
+    "NT-NU NT-SK NT-YT NU-SK NU-QC NU-NL ON-QC ON-NU",
     "US": "AL-FL AL-GA AL-MS AL-TN AR-LA AR-MO AR-MS AR-OK AR-TN AR-TX AZ-CA AZ-CO AZ-NM "
-          "AZ-NV AZ-UT CA-NV CA-OR CO-KS CO-NE CO-NM CO-OK CO-UT CO-WY CT-MA CT-NY CT-RI "
-          "DC-MD DC-VA DC-WA DE-MD DE-NJ DE-PA FL-GA GA-NC GA-SC GA-TN IA-IL IA-MN IA-MO IA-NE "
-          "IA-SD IA-WI ID-MT ID-NV ID-OR ID-UT ID-WA ID-WY IL-IN IL-KY IL-MO IL-WI IN-KY "
-          "IN-MI IN-OH KS-MO KS-NE KS-OK KY-MO KY-OH KY-TN KY-VA KY-WV LA-MS LA-TX MA-NH "
-          "MA-NY MA-RI MA-VT MD-PA MD-VA MD-WV ME-NH MI-OH MI-WI MN-ND MN-SD MN-WI MO-NE "
-          "MO-OK MO-TN MS-TN MT-ND MT-SD MT-WY NC-SC NC-TN NC-VA ND-SD NE-SD NE-WY NH-VT "
-          "NJ-NY NJ-PA NM-OK NM-TX NM-UT NV-OR NV-UT NY-PA NY-VT OH-PA OH-WV OK-TX OR-WA "
-          "PA-WV SD-WY TN-VA UT-WY VA-WV",
+    "AZ-NV AZ-UT CA-NV CA-OR CO-KS CO-NE CO-NM CO-OK CO-UT CO-WY CT-MA CT-NY CT-RI "
+    "DC-MD DC-VA DC-WA DE-MD DE-NJ DE-PA FL-GA GA-NC GA-SC GA-TN IA-IL IA-MN IA-MO IA-NE "
+    "IA-SD IA-WI ID-MT ID-NV ID-OR ID-UT ID-WA ID-WY IL-IN IL-KY IL-MO IL-WI IN-KY "
+    "IN-MI IN-OH KS-MO KS-NE KS-OK KY-MO KY-OH KY-TN KY-VA KY-WV LA-MS LA-TX MA-NH "
+    "MA-NY MA-RI MA-VT MD-PA MD-VA MD-WV ME-NH MI-OH MI-WI MN-ND MN-SD MN-WI MO-NE "
+    "MO-OK MO-TN MS-TN MT-ND MT-SD MT-WY NC-SC NC-TN NC-VA ND-SD NE-SD NE-WY NH-VT "
+    "NJ-NY NJ-PA NM-OK NM-TX NM-UT NV-OR NV-UT NY-PA NY-VT OH-PA OH-WV OK-TX OR-WA "
+    "PA-WV SD-WY TN-VA UT-WY VA-WV",
 }
 # Additional spellings of region names.
 REGION_ALIASES = {
@@ -124,22 +162,51 @@ TERRITORIES = {
     "CN": {"HK": "Hong Kong|Hong Kong SAR|香港", "MO": "Macau|Macao|Macau SAR|Macao SAR|澳門|澳门"},
     "DK": {"FO": "Faroe Islands|Færøerne|Føroyar", "GL": "Greenland|Grønland|Kalaallit Nunaat"},
     "FI": {"AX": "Åland|Aland|Åland Islands|Ahvenanmaa"},
-    "FR": {"BL": "Saint-Barthélemy|Saint Barthelemy", "GF": "Guyane|French Guiana",
-           "GP": "Guadeloupe", "MF": "Saint-Martin|Saint Martin", "MQ": "Martinique",
-           "NC": "Nouvelle-Calédonie|New Caledonia", "PF": "Polynésie française|French Polynesia",
-           "PM": "Saint-Pierre-et-Miquelon|Saint Pierre and Miquelon",
-           "RE": "Réunion|La Réunion|Reunion", "TF": "Terres australes françaises",
-           "WF": "Wallis-et-Futuna|Wallis and Futuna", "YT": "Mayotte"},
-    "GB": {"AI": "Anguilla", "BM": "Bermuda", "FK": "Falkland Islands", "GG": "Guernsey",
-           "GI": "Gibraltar", "IM": "Isle of Man", "JE": "Jersey", "KY": "Cayman Islands",
-           "MS": "Montserrat", "TC": "Turks and Caicos Islands", "VG": "British Virgin Islands"},
-    "NL": {"AW": "Aruba", "BQ": "Bonaire|Saba|Sint Eustatius|Caribisch Nederland",
-           "CW": "Curaçao|Curacao", "SX": "Sint Maarten"},
+    "FR": {
+        "BL": "Saint-Barthélemy|Saint Barthelemy",
+        "GF": "Guyane|French Guiana",
+        "GP": "Guadeloupe",
+        "MF": "Saint-Martin|Saint Martin",
+        "MQ": "Martinique",
+        "NC": "Nouvelle-Calédonie|New Caledonia",
+        "PF": "Polynésie française|French Polynesia",
+        "PM": "Saint-Pierre-et-Miquelon|Saint Pierre and Miquelon",
+        "RE": "Réunion|La Réunion|Reunion",
+        "TF": "Terres australes françaises",
+        "WF": "Wallis-et-Futuna|Wallis and Futuna",
+        "YT": "Mayotte",
+    },
+    "GB": {
+        "AI": "Anguilla",
+        "BM": "Bermuda",
+        "FK": "Falkland Islands",
+        "GG": "Guernsey",
+        "GI": "Gibraltar",
+        "IM": "Isle of Man",
+        "JE": "Jersey",
+        "KY": "Cayman Islands",
+        "MS": "Montserrat",
+        "TC": "Turks and Caicos Islands",
+        "VG": "British Virgin Islands",
+    },
+    "NL": {
+        "AW": "Aruba",
+        "BQ": "Bonaire|Saba|Sint Eustatius|Caribisch Nederland",
+        "CW": "Curaçao|Curacao",
+        "SX": "Sint Maarten",
+    },
     "NO": {"SJ": "Svalbard|Jan Mayen"},
     "NZ": {"CK": "Cook Islands", "NU": "Niue", "TK": "Tokelau"},
-    "US": {"AS": "American Samoa", "FM": "Micronesia", "GU": "Guam", "MH": "Marshall Islands",
-           "MP": "Northern Mariana Islands", "PR": "Puerto Rico", "PW": "Palau",
-           "VI": "Virgin Islands|U.S. Virgin Islands|US Virgin Islands"},
+    "US": {
+        "AS": "American Samoa",
+        "FM": "Micronesia",
+        "GU": "Guam",
+        "MH": "Marshall Islands",
+        "MP": "Northern Mariana Islands",
+        "PR": "Puerto Rico",
+        "PW": "Palau",
+        "VI": "Virgin Islands|U.S. Virgin Islands|US Virgin Islands",
+    },
 }
 # Ascension and Tristan da Cunha, which ISO 3166-1 treats as parts of Saint Helena.
 NOT_ISO = {"AC", "TA"}
@@ -270,7 +337,7 @@ def required(country, require):
 def postal_pattern(country, data):
     own = PATTERN_OVERRIDES.get(country) or (pattern(data["zip"]) if "zip" in data else "")
     if own.startswith(country) and country not in PREFIX_IS_PART_OF_CODE:
-        own = own[len(country):]
+        own = own[len(country) :]
     return own + "|" + EXTRA_PATTERNS[country] if country in EXTRA_PATTERNS else own
 
 
@@ -327,16 +394,20 @@ def main(folder):
         for country, own in sorted(TERRITORIES.items())
         for code, names in own.items()
     ]
-    head = (f"// Generated by tools/make_address_tables.py from {SOURCE}. Do not edit.\n"
-            "// clang-format off\n")
-    tables = [("AddressRule kRules", rules), ("Region kRegions", regions),
-              ("Territory kTerritories", territories)]
-    (OUT / "address_tables.inc").write_text(
-        head + "".join(table("constexpr " + name, rows) for name, rows in tables)
-    )
+    head = f"// Generated by tools/make_address_tables.py from {SOURCE}. Do not edit.\n// clang-format off\n"
+    tables = [("AddressRule kRules", rules), ("Region kRegions", regions), ("Territory kTerritories", territories)]
+    (OUT / "address_tables.inc").write_text(head + "".join(table("constexpr " + name, rows) for name, rows in tables))
     (OUT / "address_examples.inc").write_text(head + table("constexpr Example kExamples", examples))
-    print(len(rules), "countries,", sum('"", ""' not in r for r in rules), "with a pattern,",
-          len(regions), "regions,", len(examples), "examples")
+    print(
+        len(rules),
+        "countries,",
+        sum('"", ""' not in r for r in rules),
+        "with a pattern,",
+        len(regions),
+        "regions,",
+        len(examples),
+        "examples",
+    )
 
 
 if __name__ == "__main__":

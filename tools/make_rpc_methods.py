@@ -5,6 +5,7 @@ Usage: make_rpc_methods.py PROTOC PROTO_PATH FILE OUTPUT
 
 FILE is relative to PROTO_PATH. Fails without writing OUTPUT if a method streams or has no complete policy.
 """
+
 import collections
 import pathlib
 import subprocess
@@ -72,19 +73,27 @@ def method_constant(service, method):
         # protoc accepts any number for an enum of proto3.
         if not policy[field] or any(value.endswith("_UNSPECIFIED") or not value.isupper() for value in policy[field]):
             sys.exit(f"{service}.{name}: the policy has no valid {field}; see proto/{POLICY_FILE}")
-    return METHOD.format(service=service, name=name,
-                         request=cpp_name(method["input_type"][0]), reply=cpp_name(method["output_type"][0]),
-                         traffic_class=policy["traffic_class"][0].title().replace("_", ""),
-                         callers=", ".join(f'"{caller.lower()}"' for caller in policy["callers"]))
+    return METHOD.format(
+        service=service,
+        name=name,
+        request=cpp_name(method["input_type"][0]),
+        reply=cpp_name(method["output_type"][0]),
+        traffic_class=policy["traffic_class"][0].title().replace("_", ""),
+        callers=", ".join(f'"{caller.lower()}"' for caller in policy["callers"]),
+    )
 
 
 def main(protoc, proto_path, file, output):
     descriptor = read_descriptor(protoc, proto_path, file)
     package = descriptor["package"][0]
-    methods = [method_constant(f"{package}.{service['name'][0]}", method)
-               for service in descriptor["service"] for method in service["method"]]
+    methods = [
+        method_constant(f"{package}.{service['name'][0]}", method)
+        for service in descriptor["service"]
+        for method in service["method"]
+    ]
     pathlib.Path(output).write_text(
-        HEADER.format(stem=file.removesuffix(".proto"), namespace=cpp_name(package), methods="".join(methods)))
+        HEADER.format(stem=file.removesuffix(".proto"), namespace=cpp_name(package), methods="".join(methods))
+    )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Tests that make_rpc_methods.py fails closed. Usage: make_rpc_methods_test.py PROTOC"""
+
 import pathlib
 import subprocess
 import sys
@@ -20,9 +21,19 @@ def generate(method):
             message Text {{}}
             service Echo {{ {method} }}""")
         header = pathlib.Path(folder, "echo.rpc.h")
-        result = subprocess.run([sys.executable, TOOLS / "make_rpc_methods.py", PROTOC,
-                                 f"{folder}:{TOOLS.parent / 'proto'}", "echo.proto", header],
-                                capture_output=True, text=True, check=False)
+        result = subprocess.run(
+            [
+                sys.executable,
+                TOOLS / "make_rpc_methods.py",
+                PROTOC,
+                f"{folder}:{TOOLS.parent / 'proto'}",
+                "echo.proto",
+                header,
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         return result, header.read_text() if header.exists() else None
 
 

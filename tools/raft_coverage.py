@@ -4,6 +4,7 @@
 usage: raft_coverage.py SOURCE_ROOT BUILD_FOLDER TEST_PROGRAM...
 Fails below 95 %, or if an uncovered line is not explained in tests/coverage/raft.txt.
 """
+
 import collections
 import json
 import pathlib
@@ -23,7 +24,11 @@ def read_counters(root, build):
     for path in counters:
         output = subprocess.run(
             ["gcov", "--json-format", "--stdout", str(path)],
-            cwd=path.parent, check=True, capture_output=True, text=True).stdout
+            cwd=path.parent,
+            check=True,
+            capture_output=True,
+            text=True,
+        ).stdout
         for document in output.splitlines():
             report = json.loads(document)
             for file in report["files"]:

@@ -11,6 +11,7 @@ as u32 length and UTF-8. The response has, per text, a u32 id count and the ids 
   2  configure the normaliser from the flags below instead of from the model
   4, 8, 16  lower case, strip accents, space Chinese characters
 """
+
 import array
 import json
 import os
@@ -52,8 +53,8 @@ def load(folder, specials_as_text):
     tokenizer.pre_tokenizer = BertPreTokenizer()
     tokenizer.add_special_tokens(SPECIALS)
     tokenizer.post_processor = TemplateProcessing(
-        single="[CLS] $A [SEP]",
-        special_tokens=[(name, vocabulary[name]) for name in ("[CLS]", "[SEP]")])
+        single="[CLS] $A [SEP]", special_tokens=[(name, vocabulary[name]) for name in ("[CLS]", "[SEP]")]
+    )
     return tokenizer
 
 
@@ -71,8 +72,11 @@ class Reference:
             tokenizer.encode_special_tokens = bool(flags & 1)
             if flags & 2:
                 tokenizer.normalizer = BertNormalizer(
-                    clean_text=True, lowercase=bool(flags & 4), strip_accents=bool(flags & 8),
-                    handle_chinese_chars=bool(flags & 16))
+                    clean_text=True,
+                    lowercase=bool(flags & 4),
+                    strip_accents=bool(flags & 8),
+                    handle_chinese_chars=bool(flags & 16),
+                )
             self.by_flags[flags] = tokenizer
         tokenizer = self.by_flags[flags]
         tokenizer.enable_truncation(length)

@@ -4,6 +4,7 @@
 usage: tools/reference_vectors.py MODEL_FOLDER < cases.jsonl
 needs: tools/embedding_peer.requirements.txt
 """
+
 import json
 import sys
 

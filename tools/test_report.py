@@ -3,6 +3,7 @@
 Prints each skipped test in CTest's JUnit file with its reason, and each failed test with its last output and the
 command that repeats it. The OPTIONs are those of ./bookstore.
 """
+
 import os
 import re
 import shlex
@@ -11,11 +12,21 @@ from xml.etree import ElementTree
 
 LINES_MAX = 40
 LINE_CHARACTERS_MAX = 400
-SELECTING_VARIABLES = ("BOOKSTORE_SEED", "BOOKSTORE_SEQUENCES", "BOOKSTORE_CRASH_ONLY", "BOOKSTORE_FUZZ_SECONDS",
-                       "BOOKSTORE_LINT_BASE", "GTEST_FILTER", "RC_PARAMS")
+SELECTING_VARIABLES = (
+    "BOOKSTORE_SEED",
+    "BOOKSTORE_SEQUENCES",
+    "BOOKSTORE_CRASH_ONLY",
+    "BOOKSTORE_FUZZ_SECONDS",
+    "BOOKSTORE_LINT_BASE",
+    "GTEST_FILTER",
+    "RC_PARAMS",
+)
 # Passed GoogleTest cases and pytest's durations, which would displace the failure from the last lines.
-NOISE = re.compile(r"^\[ RUN      \] .*\n(?:(?!\[ RUN      \]).*\n)*?\[ +(?:OK|SKIPPED) \] .*\n"
-                   r"|^\[-{10}\].*\n|^[\d.]+s (?:setup|call|teardown) .*\n|^\n", re.MULTILINE)
+NOISE = re.compile(
+    r"^\[ RUN      \] .*\n(?:(?!\[ RUN      \]).*\n)*?\[ +(?:OK|SKIPPED) \] .*\n"
+    r"|^\[-{10}\].*\n|^[\d.]+s (?:setup|call|teardown) .*\n|^\n",
+    re.MULTILINE,
+)
 # A case that GoogleTest or pytest skipped.
 SKIP_REASON = re.compile(r"(?:: Skipped\n|^SKIPPED \[\d+\] )(.+)", re.MULTILINE)
 

@@ -6,6 +6,7 @@ Exits with 1 if there is any finding.
 Parsing the libraries' headers takes most of the time, so a target's sources are checked together. They are concatenated,
 because the static analyzer and some checks ignore included files.
 """
+
 import bisect
 import concurrent.futures
 import json
@@ -29,21 +30,25 @@ def sources_of(entry, build):
 
 def select(units, files):
     """Returns one unit per file: that of its source file, or else the first that includes it."""
+
     def includes(source, header):
         return any(header.match(name) for name in re.findall('#include "(.*)"', source.read_text()))
 
     selected = set()
     for file in files:
-        candidates = ([unit for unit in units if file.with_suffix(".cc") in unit] or
-                      [unit for unit in units if any(includes(source, file) for source in unit)])
+        candidates = [unit for unit in units if file.with_suffix(".cc") in unit] or [
+            unit for unit in units if any(includes(source, file) for source in unit)
+        ]
         selected.update(candidates[:1])
     return sorted(selected)
 
 
 def check(sources, command):
     """Returns the findings with their positions in `sources`, or None if there are none."""
-    options = [*filter(PREPROCESSOR_OPTION.match, shlex.split(command.replace("-isystem ", "-isystem"))),
-               f"-iquote{sources[0].parent}"]
+    options = [
+        *filter(PREPROCESSOR_OPTION.match, shlex.split(command.replace("-isystem ", "-isystem"))),
+        f"-iquote{sources[0].parent}",
+    ]
     text, offsets = "", []
     for source in sources:
         offsets.append(text.count("\n"))
@@ -57,8 +62,12 @@ def check(sources, command):
     checks = ["--checks=-clang-analyzer-*"] if any(source.stem.endswith("_test") for source in sources) else []
     with tempfile.NamedTemporaryFile("w", suffix=".cc") as unit:
         print(text, file=unit, flush=True)
-        result = subprocess.run(["clang-tidy-22", "--quiet", f"--config-file={ROOT}/.clang-tidy", *checks, unit.name, "--",
-                                 "-w", *options], text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        result = subprocess.run(
+            ["clang-tidy-22", "--quiet", f"--config-file={ROOT}/.clang-tidy", *checks, unit.name, "--", "-w", *options],
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
     return re.sub(re.escape(unit.name) + r":(\d+)", position, result.stdout) if result.returncode else None
 
 

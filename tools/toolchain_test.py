@@ -1,4 +1,5 @@
 """Tests the choice of the toolchain and pinned downloads. The suite `toolchain` runs real installations."""
+
 import hashlib
 import http.server
 import os
@@ -21,8 +22,14 @@ class ScriptTest(unittest.TestCase):
 
     def shell(self, script, status=0):
         environment = {"PATH": os.environ["PATH"], "ROOT": self.root, "BOOKSTORE_TOOLCHAIN_DIR": self.root / "conda"}
-        result = subprocess.run(["bash", "-euo", "pipefail", "-c", script], cwd=self.root, env=environment, text=True,
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        result = subprocess.run(
+            ["bash", "-euo", "pipefail", "-c", script],
+            cwd=self.root,
+            env=environment,
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
         self.assertEqual(result.returncode, status, result.stdout)
         return result.stdout.strip()
 
@@ -32,8 +39,11 @@ class BenchmarkTest(ScriptTest):
         self.shell("""echo 'ensure_toolchain() { :; }' >>tools/toolchain.sh
             echo 'ensure_pgvector() { :; }' >>tools/pgvector.sh
             echo 'build() { echo "$@"; exit; }' >>tools/build.sh""")
-        for subject, service in [("verification", "transaction_verification"), ("fraud", "fraud_detection"),
-                                 ("cluster", "order_executor")]:
+        for subject, service in [
+            ("verification", "transaction_verification"),
+            ("fraud", "fraud_detection"),
+            ("cluster", "order_executor"),
+        ]:
             self.assertIn(f"{service}_main", self.shell(f"./bookstore bench {subject}"))
 
 
@@ -60,10 +70,16 @@ class ChoiceTest(ScriptTest):
 
     def test_unsupported_systems_are_pointed_to_compose(self):
         for system, processor, library, reason in [
-                ("Darwin", "arm64", "", "needs Linux"), ("MINGW64_NT-10.0", "x86_64", "", "WSL"),
-                ("Linux", "riscv64", "glibc 2.40", "riscv64"), ("Linux", "x86_64", "glibc 2.17", "glibc 2.28")]:
-            output = self.shell(f"""uname() {{ [[ $1 == -s ]] && echo {system} || echo {processor}; }}
-                getconf() {{ echo {library}; }}; export -f uname getconf; ./bookstore up --toolchain conda""", 1)
+            ("Darwin", "arm64", "", "needs Linux"),
+            ("MINGW64_NT-10.0", "x86_64", "", "WSL"),
+            ("Linux", "riscv64", "glibc 2.40", "riscv64"),
+            ("Linux", "x86_64", "glibc 2.17", "glibc 2.28"),
+        ]:
+            output = self.shell(
+                f"""uname() {{ [[ $1 == -s ]] && echo {system} || echo {processor}; }}
+                getconf() {{ echo {library}; }}; export -f uname getconf; ./bookstore up --toolchain conda""",
+                1,
+            )
             self.assertIn(reason, output)
             self.assertIn("docker compose", output)
         self.assertFalse((self.root / "conda").exists())
@@ -71,12 +87,20 @@ class ChoiceTest(ScriptTest):
 
 class InstallationTest(ScriptTest):
     def test_folder_that_others_can_write_to_is_refused(self):
-        self.assertIn("another user", self.shell("mkdir -m 1777 conda; ./bookstore up --toolchain conda --no-install", 1))
+        self.assertIn(
+            "another user", self.shell("mkdir -m 1777 conda; ./bookstore up --toolchain conda --no-install", 1)
+        )
 
     @unittest.skipIf(os.geteuid() != 0, "changing an owner needs root")
     def test_recorded_environment_of_another_user_is_refused(self):
-        self.assertIn("another user", self.shell("""install -D /bin/true build/release/bin/bookstore
-            install -d -o 5555 conda/planted; echo "$PWD/conda/planted" >build/toolchain; ./bookstore status""", 1))
+        self.assertIn(
+            "another user",
+            self.shell(
+                """install -D /bin/true build/release/bin/bookstore
+            install -d -o 5555 conda/planted; echo "$PWD/conda/planted" >build/toolchain; ./bookstore status""",
+                1,
+            ),
+        )
 
     def test_flags_of_a_failed_configuration_are_forgotten(self):
         shutil.copy(ROOT / "CMakePresets.json", self.root)
@@ -111,8 +135,11 @@ class DownloadTest(ScriptTest):
         self.source, self.file = f"http://me:secret@127.0.0.1:{self.server.server_port}/file", self.root / "file"
 
     def download(self, status):
-        return self.shell("source tools/log.sh; source tools/download.sh; "
-                          f"download {self.source} {hashlib.sha256(CONTENT).hexdigest()} {self.file} advice", status)
+        return self.shell(
+            "source tools/log.sh; source tools/download.sh; "
+            f"download {self.source} {hashlib.sha256(CONTENT).hexdigest()} {self.file} advice",
+            status,
+        )
 
     def succeeds(self):
         self.download(0)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Runs one experiment of docs/tour.md on a platform that was started with --fault-injection."""
+
 import argparse
 import concurrent.futures
 import contextlib
@@ -27,8 +28,12 @@ class Shop:
 
     def request(self, path, body=None, headers=()):
         with contextlib.closing(http.client.HTTPConnection(self.address, timeout=TIMEOUT_SECONDS)) as connection:
-            connection.request("POST" if body else "GET", path, body and json.dumps(body),
-                               {"Content-Type": "application/json", **dict(headers)})
+            connection.request(
+                "POST" if body else "GET",
+                path,
+                body and json.dumps(body),
+                {"Content-Type": "application/json", **dict(headers)},
+            )
             response = connection.getresponse()
             return response.status, json.load(response)
 
@@ -39,8 +44,9 @@ class Shop:
         return result
 
     def command(self, *arguments):
-        return subprocess.check_output([ROOT / "build/release/bin/bookstore", *arguments, "--state", self.state],
-                                       text=True, start_new_session=True)  # Ctrl-C must not interrupt an undo.
+        return subprocess.check_output(
+            [ROOT / "build/release/bin/bookstore", *arguments, "--state", self.state], text=True, start_new_session=True
+        )  # Ctrl-C must not interrupt an undo.
 
     def checkout(self, expected=202, postal_code="50090", **fields):
         """Places the example order as a new shopper."""
@@ -54,12 +60,18 @@ class Shop:
         return result
 
     def completed(self, order):
-        return wait_for("the order to complete", lambda: self.admin(f"orders/{order['id']}"),
-                        lambda current: current["status"] == "completed")
+        return wait_for(
+            "the order to complete",
+            lambda: self.admin(f"orders/{order['id']}"),
+            lambda current: current["status"] == "completed",
+        )
 
     def events(self, order_id):
-        return wait_for("the clean-up", lambda: self.admin(f"orders/{order_id}/timeline"),
-                        lambda timeline: timeline["complete"] and timeline["cleaned_up"])["events"]
+        return wait_for(
+            "the clean-up",
+            lambda: self.admin(f"orders/{order_id}/timeline"),
+            lambda timeline: timeline["complete"] and timeline["cleaned_up"],
+        )["events"]
 
     @contextlib.contextmanager
     def frozen(self, process):
@@ -96,8 +108,9 @@ def clocks(shop):
     def concurrent_checks(events):
         return any(event["event"] == "scored" and "verification" not in event["clock"] for event in events)
 
-    events = wait_for("an order with concurrent checks", lambda: shop.events(shop.completed(shop.checkout())["id"]),
-                      concurrent_checks)
+    events = wait_for(
+        "an order with concurrent checks", lambda: shop.events(shop.completed(shop.checkout())["id"]), concurrent_checks
+    )
     hosts = [events[0]["host"], "verification", "fraud", "suggestions"]
     print(f"clock: [{', '.join(hosts)}]")
     for event in events:
@@ -117,8 +130,11 @@ def breaker(shop):
     def search_and_read_state(count):
         with concurrent.futures.ThreadPoolExecutor(count) as pool:
             results = [pool.submit(search) for _ in range(count)]
-        state = next(item["state"] for item in shop.admin("breakers")["items"]
-                     if (item["target"], item["traffic_class"]) == ("suggestions", "browse"))
+        state = next(
+            item["state"]
+            for item in shop.admin("breakers")["items"]
+            if (item["target"], item["traffic_class"]) == ("suggestions", "browse")
+        )
         print(f"{count:2} x {results[0].result():24} breaker: {state}")
         return state
 
@@ -132,12 +148,16 @@ def breaker(shop):
 def election(shop):
     def show(subject, done):
         cluster = wait_for(subject, lambda: shop.admin("cluster"), lambda now: now["leader"] and done(now))
-        print(f"term {cluster['term']}:", ", ".join(f"{member['id']} {member['role']}" for member in cluster["members"]))
+        print(
+            f"term {cluster['term']}:", ", ".join(f"{member['id']} {member['role']}" for member in cluster["members"])
+        )
         return cluster
 
     def whole(cluster):
-        return all(member["role"] in ("leader", "follower") and member["term"] == cluster["term"]
-                   for member in cluster["members"])
+        return all(
+            member["role"] in ("leader", "follower") and member["term"] == cluster["term"]
+            for member in cluster["members"]
+        )
 
     old = show("all members", whole)["leader"]
     with shop.frozen("executor" if old == 1 else f"executor-{old}"):
@@ -153,8 +173,11 @@ def queue(shop):
         shop.command("cluster", "settings", "--executing", "1")
         with shop.frozen("inventory"):
             shop.checkout()  # Occupies the only slot.
-            orders = {f"{name}-{n}": shop.checkout(shipping_class=name)
-                      for name in ("economy", "standard", "express") for n in (1, 2)}
+            orders = {
+                f"{name}-{n}": shop.checkout(shipping_class=name)
+                for name in ("economy", "standard", "express")
+                for n in (1, 2)
+            }
             wait_for("the queue", lambda: shop.admin("cluster")["orders"], lambda now: now["waiting"] >= len(orders))
             print("accepted:", *orders)
         for at, name in sorted((shop.completed(order)["updated_at"], name) for name, order in orders.items()):
@@ -172,7 +195,9 @@ def main():
     experiments = {run.__name__: run for run in (validation, clocks, breaker, election, queue)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("experiment", choices=experiments)
-    parser.add_argument("--state", type=pathlib.Path, default=ROOT / "var-tour", help="state folder (default: var-tour)")
+    parser.add_argument(
+        "--state", type=pathlib.Path, default=ROOT / "var-tour", help="state folder (default: var-tour)"
+    )
     options = parser.parse_args()
     for number in STOP_SIGNALS:
         signal.signal(number, stop)

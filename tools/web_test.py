@@ -1,4 +1,5 @@
 """Tests when web.sh installs packages and how it fails, with fakes of node and npm."""
+
 import os
 import pathlib
 import shutil
@@ -35,8 +36,12 @@ class BuildWebTest(unittest.TestCase):
     def build(self, error=None, command="build_web", **variables):
         """Expects success or the given error, and returns whether packages were installed."""
         (self.root / "calls").write_text("")
-        result = subprocess.run(["bash", "-euo", "pipefail", "-c", SCRIPT + command, TOOLS], capture_output=True,
-                                text=True, env=os.environ | {"ROOT": str(self.root)} | variables)
+        result = subprocess.run(
+            ["bash", "-euo", "pipefail", "-c", SCRIPT + command, TOOLS],
+            capture_output=True,
+            text=True,
+            env=os.environ | {"ROOT": str(self.root)} | variables,
+        )
         self.assertEqual(result.returncode, 1 if error else 0, result.stderr)
         self.assertIn(error or "building the web pages", result.stderr.splitlines()[-1])
         return (self.root / "calls").read_text() == "ci --ignore-scripts\n"
@@ -50,8 +55,12 @@ class BuildWebTest(unittest.TestCase):
 
     def test_failed_installation_is_explained_and_repeated_even_for_the_previous_lock(self):
         self.build()
-        for code, error in (("ENOTFOUND", "network"), ("ENOSPC", "disk is full"), ("EINTEGRITY", "hash"),
-                            ("SIGINT", "interrupted")):
+        for code, error in (
+            ("ENOTFOUND", "network"),
+            ("ENOSPC", "disk is full"),
+            ("EINTEGRITY", "hash"),
+            ("SIGINT", "interrupted"),
+        ):
             self.lock.write_text("second")
             self.build(error, FAKE_ERROR=code)
             self.lock.write_text("first")

@@ -1,4 +1,5 @@
 """Runs `./bookstore test` and `.ci/nightly` on a small project with failing tests, and checks their reports."""
+
 import json
 import os
 import pathlib
@@ -25,8 +26,10 @@ bookstore_command_test(NAME queries LABELS slow database COMMAND true)
 bookstore_command_test(NAME database_start COMMAND false)
 set_tests_properties(database_start PROPERTIES FIXTURES_SETUP database)
 """
-CASES = (b"Using configuration: seed=42\n[ RUN      ] A.Bad\nwrong total \xff\x1b<\n[  FAILED  ] A.Bad\n"
-         + b"[ RUN      ] A.Good\nlog line\n[       OK ] A.Good\n" * 50)
+CASES = (
+    b"Using configuration: seed=42\n[ RUN      ] A.Bad\nwrong total \xff\x1b<\n[  FAILED  ] A.Bad\n"
+    + b"[ RUN      ] A.Good\nlog line\n[       OK ] A.Good\n" * 50
+)
 
 
 class ReportTest(unittest.TestCase):
@@ -39,18 +42,39 @@ class ReportTest(unittest.TestCase):
             script.write("MODEL_DIR=''; ensure_toolchain() { :; }; ensure_pgvector() { :; }; ensure_model() { :; }\n")
         (folder / "CMakeLists.txt").write_text(PROJECT)
         (folder / "cases.txt").write_bytes(CASES)
-        (folder / "skips.txt").write_text("output\n" * 500 + "a.cc:3: Skipped\nset CARDS\nSKIPPED [2] b.py:4: set BOOKS\n")
-        (folder / "CMakePresets.json").write_text(json.dumps({
-            "version": 3,
-            "configurePresets": [{"name": "release", "generator": "Ninja", "binaryDir": "build/release"}],
-            "testPresets": [{"name": name, "configurePreset": "release", "filter": {"include": {"label": name}},
-                             "displayName": name, "vendor": {"group": "Examples", "minutes": 1}}
-                            for name in ("fast", "good", "slow", "later")]}))
+        (folder / "skips.txt").write_text(
+            "output\n" * 500 + "a.cc:3: Skipped\nset CARDS\nSKIPPED [2] b.py:4: set BOOKS\n"
+        )
+        (folder / "CMakePresets.json").write_text(
+            json.dumps(
+                {
+                    "version": 3,
+                    "configurePresets": [{"name": "release", "generator": "Ninja", "binaryDir": "build/release"}],
+                    "testPresets": [
+                        {
+                            "name": name,
+                            "configurePreset": "release",
+                            "filter": {"include": {"label": name}},
+                            "displayName": name,
+                            "vendor": {"group": "Examples", "minutes": 1},
+                        }
+                        for name in ("fast", "good", "slow", "later")
+                    ],
+                }
+            )
+        )
 
     def report_of(self, command, exit_code=1):
         """Returns what `command` prints after the last run of CTest."""
-        result = subprocess.run(command, shell=True, cwd=self.folder, env={"PATH": os.environ["PATH"]}, text=True,
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        result = subprocess.run(
+            command,
+            shell=True,
+            cwd=self.folder,
+            env={"PATH": os.environ["PATH"]},
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
         self.assertEqual(result.returncode, exit_code, result.stdout)
         return result.stdout.rpartition("Total Test time")[2]
 
@@ -72,8 +96,10 @@ class ReportTest(unittest.TestCase):
 
     def test_skipped_tests_and_cases_are_reported_with_their_reasons(self):
         report = self.report_of("./bookstore test --suite good", exit_code=0)
-        self.assertCountEqual(re.findall("SKIPPED in (.*)", report),
-                              ["skips: set DATA", "partial: set CARDS", "partial: b.py:4: set BOOKS"])
+        self.assertCountEqual(
+            re.findall("SKIPPED in (.*)", report),
+            ["skips: set DATA", "partial: set CARDS", "partial: b.py:4: set BOOKS"],
+        )
 
     def test_nightly_repeats_only_suites_that_have_not_passed_on_this_commit(self):
         def runs_of_good():

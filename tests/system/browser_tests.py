@@ -1,4 +1,5 @@
 """Runs the Playwright tests in tests/pages."""
+
 import functools
 import os
 import pathlib

@@ -1,4 +1,5 @@
 """Options and fixtures for the scenarios that start a whole platform with ./bookstore."""
+
 import json
 import os
 import pathlib
@@ -53,8 +54,20 @@ def pinned_packages(requirements):
     installed = folder / "requirements.txt"
     if not installed.exists() or installed.read_text() != source.read_text():
         subprocess.run([sys.executable, "-m", "venv", "--clear", folder], check=True)
-        subprocess.run([folder / "bin" / "pip", "install", "--quiet", "--disable-pip-version-check", "--only-binary",
-                        ":all:", "--require-hashes", "-r", source], check=True)
+        subprocess.run(
+            [
+                folder / "bin" / "pip",
+                "install",
+                "--quiet",
+                "--disable-pip-version-check",
+                "--only-binary",
+                ":all:",
+                "--require-hashes",
+                "-r",
+                source,
+            ],
+            check=True,
+        )
         shutil.copy(source, installed)
     return folder / "bin"
 
@@ -67,8 +80,11 @@ class Platform:
         self.state = pathlib.Path(tempfile.mkdtemp(prefix="bookstore-system-"))
         self.state.chmod(0o755)
         # The HTTP and metrics ports of up to two orchestrators.
-        self.port = next(port for port in range(20000 + os.getpid() % 9000, 30000)
-                         if all(self._claim(port + offset) for offset in (0, 1, 1000, 1001)))
+        self.port = next(
+            port
+            for port in range(20000 + os.getpid() % 9000, 30000)
+            if all(self._claim(port + offset) for offset in (0, 1, 1000, 1001))
+        )
         self.url = f"http://localhost:{self.port}"
 
     @staticmethod

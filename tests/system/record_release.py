@@ -7,6 +7,7 @@
 
 An existing record is not overwritten.
 """
+
 import argparse
 import contextlib
 import gzip
@@ -28,13 +29,19 @@ RELEASES = ROOT / "tests/system/releases"
 PINNED = ROOT / "tools/pinned.sh"
 CHALLENGE = "pm_card_threeDSecure2Required"
 # Retention is off, so that the orders exist however old they are.
-SETTINGS = ["executor.snapshot-every=100", "orchestrator.retain-personal-data=never",
-            "orchestrator.retain-rejected-orders=never"]
+SETTINGS = [
+    "executor.snapshot-every=100",
+    "orchestrator.retain-personal-data=never",
+    "orchestrator.retain-rejected-orders=never",
+]
 
 
 def wait_for_state(shop, order_id, state):
-    wait_for(lambda: sql(shop, f"SELECT state FROM orders.orders WHERE order_id = '{order_id}'") == state,
-             f"the state {state} of {order_id}", TIMEOUT_SECONDS)
+    wait_for(
+        lambda: sql(shop, f"SELECT state FROM orders.orders WHERE order_id = '{order_id}'") == state,
+        f"the state {state} of {order_id}",
+        TIMEOUT_SECONDS,
+    )
 
 
 def place_until(shop, state, method="pm_card_visa", copies=1, **fields):
@@ -51,10 +58,16 @@ def place_without_capture(shop):
     """Returns an order whose commit is decided, and whose capture does not reach the provider."""
     order = place_until(shop, "awaiting_payment", CHALLENGE)
     sql(shop, f"INSERT INTO sandbox.fault VALUES ('{order.id}:authorise', 'capture', 'lost_before', 1000000)")
-    wait_for(lambda: "authorised" in order.as_buyer("POST", "/payment", {"sandbox_challenge": "passed"}).text,
-             "the challenge", TIMEOUT_SECONDS)
-    wait_for(lambda: sql(shop, "SELECT 1 FROM sandbox.fault WHERE calls BETWEEN 1000 AND 999999"), "a lost capture",
-             TIMEOUT_SECONDS)
+    wait_for(
+        lambda: "authorised" in order.as_buyer("POST", "/payment", {"sandbox_challenge": "passed"}).text,
+        "the challenge",
+        TIMEOUT_SECONDS,
+    )
+    wait_for(
+        lambda: sql(shop, "SELECT 1 FROM sandbox.fault WHERE calls BETWEEN 1000 AND 999999"),
+        "a lost capture",
+        TIMEOUT_SECONDS,
+    )
     wait_for_state(shop, order.id, "executing")
     return order
 
@@ -74,6 +87,7 @@ def place_repeatable(shop):
 def queue_until_snapshot(shop):
     def indexes(name):
         return [member[name] for member in shop.json("cluster", "status")["members"]]
+
     committed = max(indexes("committed"))
     for _ in range(20):
         if min(indexes("snapshot")) >= committed:
@@ -86,12 +100,14 @@ def queue_until_snapshot(shop):
 def place_orders(shop):
     """Returns an order for each state. The unfinished ones of the executors are in a snapshot."""
     buy(shop, {BOOK: 1}).ship()
-    orders = {"completed": buy(shop, {BOOK: 2}),
-              "awaiting_payment": place_until(shop, "awaiting_payment", CHALLENGE),
-              "in_review": place_for_review(shop, "first"),
-              "submitting": place_for_review(shop, "second"),
-              "needs_attention": place_until(shop, "needs_attention", "pm_card_captureDeclined"),
-              "executing": place_without_capture(shop)}
+    orders = {
+        "completed": buy(shop, {BOOK: 2}),
+        "awaiting_payment": place_until(shop, "awaiting_payment", CHALLENGE),
+        "in_review": place_for_review(shop, "first"),
+        "submitting": place_for_review(shop, "second"),
+        "needs_attention": place_until(shop, "needs_attention", "pm_card_captureDeclined"),
+        "executing": place_without_capture(shop),
+    }
     shop.run("cluster", "settings", "--executing", 1)  # Later orders stay in the queue.
     orders["accepted"] = place_until(shop, "accepted")
     queue_until_snapshot(shop)
@@ -112,18 +128,36 @@ def frozen_executors(shop):
 
 def record_state(shop, database, archive):
     orders = place_orders(shop)
-    (shop.state / "orders.json").write_text(json.dumps({
-        "by_state": {state: [order.id, order.token] for state, order in orders.items()},
-        "checkout": place_repeatable(shop)}))  # It is in the log after the snapshot.
+    (shop.state / "orders.json").write_text(
+        json.dumps(
+            {
+                "by_state": {state: [order.id, order.token] for state, order in orders.items()},
+                "checkout": place_repeatable(shop),
+            }
+        )
+    )  # It is in the log after the snapshot.
     with frozen_executors(shop):
         orders["submitting"].as_operator("POST", "/approve", {})
         for state, order in orders.items():
             wait_for_state(shop, order.id, state)
-        subprocess.run(["pg_dump", "--format=custom", "--compress=0", "--exclude-table-data=sandbox.fault",
-                        "--file", shop.state / "database.dump", database], check=True)
+        subprocess.run(
+            [
+                "pg_dump",
+                "--format=custom",
+                "--compress=0",
+                "--exclude-table-data=sandbox.fault",
+                "--file",
+                shop.state / "database.dump",
+                database,
+            ],
+            check=True,
+        )
         names = sorted({path.name for path in shop.state.iterdir()} - {"logs", "status.json"})
-        subprocess.run(["tar", "--create", "--xz", "--file", archive, "--exclude=lock", "--exclude=wal-reserve", *names],
-                       cwd=shop.state, check=True)
+        subprocess.run(
+            ["tar", "--create", "--xz", "--file", archive, "--exclude=lock", "--exclude=wal-reserve", *names],
+            cwd=shop.state,
+            check=True,
+        )
 
 
 def record_openapi(shop, folder):
@@ -133,8 +167,9 @@ def record_openapi(shop, folder):
 
 
 def record_all(shop, folder):
-    subprocess.run([PINNED, "buf", "build", ROOT / "proto", "--exclude-source-info", "-o", folder / "protos.binpb.gz"],
-                   check=True)
+    subprocess.run(
+        [PINNED, "buf", "build", ROOT / "proto", "--exclude-source-info", "-o", folder / "protos.binpb.gz"], check=True
+    )
     with contextlib.ExitStack() as stack:
         server = DatabaseServer(pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())))
         stack.callback(server.stop)
@@ -146,8 +181,11 @@ def record_all(shop, folder):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--candidate-openapi", action="store_true",
-                        help="replace only the OpenAPI document of MAJOR.MINOR-rc, until MAJOR.MINOR is recorded")
+    parser.add_argument(
+        "--candidate-openapi",
+        action="store_true",
+        help="replace only the OpenAPI document of MAJOR.MINOR-rc, until MAJOR.MINOR is recorded",
+    )
     arguments = parser.parse_args()
     version = subprocess.check_output([ROOT / "tools/release.sh", "version"], text=True)
     folder = RELEASES / version.rsplit(".", 1)[0]

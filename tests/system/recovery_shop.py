@@ -1,4 +1,5 @@
 """Shops for the recovery suite: real processes, a payment provider in a separate database, and the final check."""
+
 import collections
 import hashlib
 import itertools
@@ -45,8 +46,9 @@ def http(url, body=None, headers=None, method=None):
 
 
 def sql(url, statement):
-    return subprocess.check_output(["psql", url, "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", statement],
-                                   text=True).splitlines()
+    return subprocess.check_output(
+        ["psql", url, "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", statement], text=True
+    ).splitlines()
 
 
 def copy(source, target):
@@ -72,11 +74,17 @@ def checkout_request(buyer):
     number = int(hashlib.sha256(buyer.encode()).hexdigest(), 16) % 10**9
     digits = f"424242{number:09}"
     checksum = sum(sum(divmod(int(digit) * (2 - i % 2), 10)) for i, digit in enumerate(digits))
-    return {"items": [{"book_id": BOOK, "quantity": 1}],
-            "customer": {"name": "Test Buyer", "email": f"{buyer}@example.org"},
-            "billing_address": {"line1": f"Main {number}", "city": "Tartu", "postal_code": "50090", "country": "EE"},
-            "card": {"number": f"{digits}{-checksum % 10}", "expiry_month": 12,
-                     "expiry_year": time.gmtime().tm_year + 3, "cvc": "123"}}
+    return {
+        "items": [{"book_id": BOOK, "quantity": 1}],
+        "customer": {"name": "Test Buyer", "email": f"{buyer}@example.org"},
+        "billing_address": {"line1": f"Main {number}", "city": "Tartu", "postal_code": "50090", "country": "EE"},
+        "card": {
+            "number": f"{digits}{-checksum % 10}",
+            "expiry_month": 12,
+            "expiry_year": time.gmtime().tm_year + 3,
+            "cvc": "123",
+        },
+    }
 
 
 class DatabaseServer:
@@ -85,12 +93,16 @@ class DatabaseServer:
     def __init__(self, folder):
         self._process = subprocess.Popen(
             [*bookstore_command(), "with-database", "--", "sh", "-c", 'echo "$BOOKSTORE_TEST_DATABASE"; cat'],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
         self._admin = self._process.stdout.readline().strip()
         self._numbers = itertools.count()
         self.template = self.create()
-        subprocess.run([*bookstore_command(), "migrate", "--database", self.template], check=True,
-                       stdout=subprocess.DEVNULL)
+        subprocess.run(
+            [*bookstore_command(), "migrate", "--database", self.template], check=True, stdout=subprocess.DEVNULL
+        )
         (folder / "books.csv").write_text(CATALOGUE)
         subprocess.run([*bookstore_command(), "import", folder / "books.csv", "--database", self.template], check=True)
 
@@ -115,8 +127,12 @@ class DatabaseServer:
     def snapshot(self, url):
         """Returns the URL of a copy of a database that is in use."""
         target = self.create()
-        subprocess.run(["psql", target, "-Xq1", "-v", "ON_ERROR_STOP=1"], check=True, stdout=subprocess.DEVNULL,
-                       input=subprocess.check_output(["pg_dump", url]))
+        subprocess.run(
+            ["psql", target, "-Xq1", "-v", "ON_ERROR_STOP=1"],
+            check=True,
+            stdout=subprocess.DEVNULL,
+            input=subprocess.check_output(["pg_dump", url]),
+        )
         return target
 
     def replace(self, url, replacement):
@@ -151,8 +167,9 @@ class Shop:
         return [*bookstore_command(), *words, *map(str, self.options_for(words))]
 
     def _execute(self, command, exits):
-        result = subprocess.run(command, capture_output=True, text=True, env=self.environment(), timeout=300,
-                                stdin=subprocess.DEVNULL)
+        result = subprocess.run(
+            command, capture_output=True, text=True, env=self.environment(), timeout=300, stdin=subprocess.DEVNULL
+        )
         assert result.returncode in exits, f"{shlex.join(command)}\n{result.stdout}{result.stderr}"
         return result
 
@@ -180,8 +197,11 @@ class Shop:
 
     def checkout(self, buyer):
         """Sends the buyer's checkout, always with the same idempotency key. Returns the status and the error code."""
-        status, body = http(f"{self.url}/v1/checkout", checkout_request(buyer),
-                            {"Content-Type": "application/json", "Idempotency-Key": f"recovery-suite-key-{buyer}"})
+        status, body = http(
+            f"{self.url}/v1/checkout",
+            checkout_request(buyer),
+            {"Content-Type": "application/json", "Idempotency-Key": f"recovery-suite-key-{buyer}"},
+        )
         ids = self.orders.setdefault(buyer, [])
         reply = json.loads(body) if status else {}
         if status == 202 and reply["id"] not in ids:
@@ -195,22 +215,33 @@ class Shop:
         body = checkout_request(buyer)
         quote = http(f"{self.url}/v1/quotes", {"items": body["items"], "shipping_address": {"country": "EE"}}, headers)
         del body["card"]
-        body |= {"payment": {"method": f"pm_card_{card}_{buyer}"},
-                 "expected_total": json.loads(quote.body)["totals"]["grand"]}
-        order = json.loads(wait_for(lambda: (r := http(f"{self.url}/v1/checkout", body, headers)).status == 202 and r,
-                                    f"the checkout of {buyer}").body)
+        body |= {
+            "payment": {"method": f"pm_card_{card}_{buyer}"},
+            "expected_total": json.loads(quote.body)["totals"]["grand"],
+        }
+        order = json.loads(
+            wait_for(
+                lambda: (r := http(f"{self.url}/v1/checkout", body, headers)).status == 202 and r,
+                f"the checkout of {buyer}",
+            ).body
+        )
         headers = {"Content-Type": "application/json", "Authorization": f"Bearer {order['customer_token']}"}
 
         def post(action, body=None):
             return http(f"{self.url}/v1/orders/{order['id']}/{action}", body, headers, method="POST").body
+
         wait_for(lambda: re.search("authorised|action_required", post("payment")), f"the payment of {buyer}")
         return order["id"], post
 
     def buy(self, *buyers):
         """Repeats each buyer's checkout until it is accepted."""
         for buyer in buyers:
-            wait_for(lambda: self.checkout(buyer)[0] == 202
-                     and self.statuses[buyer] not in ("awaiting_payment", "submitting"), f"the checkout of {buyer}")
+            wait_for(
+                lambda: (
+                    self.checkout(buyer)[0] == 202 and self.statuses[buyer] not in ("awaiting_payment", "submitting")
+                ),
+                f"the checkout of {buyer}",
+            )
 
     def sell(self, *buyers):
         """Like buy(), but also waits until the orders have completed."""
@@ -239,10 +270,12 @@ class Shop:
 
     def wait_until_formed(self):
         """Waits until three voters have no problem, and returns the leader's id."""
+
         def leader():
             cluster = self.cluster()
             roles = sorted(member["role"] for member in cluster["members"] if not member["problem"])
             return roles == ["follower", "follower", "leader"] and cluster["leader"]
+
         return wait_for(leader, "a leader and two followers")
 
     def wait_until_closed(self, *codes):
@@ -250,9 +283,17 @@ class Shop:
         # Until the orchestrator knows of the closure, a valid order would get 202 and wait (docs/protocol.md A12).
         invalid = checkout_request("probe")
         invalid["card"]["expiry_year"] = 2020
-        wait_for(lambda: "checkout_closed" in http(f"{self.url}/v1/checkout", invalid, {
-            "Content-Type": "application/json", "Idempotency-Key": f"closure-probe-{os.urandom(8).hex()}"}).body,
-            "503 checkout_closed")
+        wait_for(
+            lambda: (
+                "checkout_closed"
+                in http(
+                    f"{self.url}/v1/checkout",
+                    invalid,
+                    {"Content-Type": "application/json", "Idempotency-Key": f"closure-probe-{os.urandom(8).hex()}"},
+                ).body
+            ),
+            "503 checkout_closed",
+        )
         assert self.checkout("while-closed") == (503, "checkout_closed")
         assert not self.orders["while-closed"]
         assert http(f"{self.url}/v1/books/{BOOK}").status == 200
@@ -260,10 +301,12 @@ class Shop:
 
     def captures(self):
         """Returns the provider's captures as a map from the order id to the hash of its idempotency key."""
-        rows = sql(self.provider or self.database,
-                   "SELECT split_part(c.key, ':', 1), encode(a.key_hash, 'hex') FROM sandbox.operation c "
-                   "JOIN sandbox.operation a ON a.key = replace(c.key, ':capture', ':authorise') "
-                   "WHERE c.kind = 'capture' AND c.outcome = 'approved'")
+        rows = sql(
+            self.provider or self.database,
+            "SELECT split_part(c.key, ':', 1), encode(a.key_hash, 'hex') FROM sandbox.operation c "
+            "JOIN sandbox.operation a ON a.key = replace(c.key, ':capture', ':authorise') "
+            "WHERE c.kind = 'capture' AND c.outcome = 'approved'",
+        )
         captures = dict(row.split("|") for row in rows)
         assert len(captures) == len(rows), "an order has two captures"
         return captures
@@ -347,8 +390,12 @@ class ManualShop(Shop):
     """Services that the test starts one by one, on an external database. Suggestions is optional and never runs."""
 
     PORT, METRICS_PORT = 17201, 18201
-    SERVICES = {"verification": "transaction_verification", "fraud": "fraud_detection", "inventory": "inventory",
-                "payment": "payment"}
+    SERVICES = {
+        "verification": "transaction_verification",
+        "fraud": "fraud_detection",
+        "inventory": "inventory",
+        "payment": "payment",
+    }
 
     def __init__(self, server):
         super().__init__(server)
@@ -386,31 +433,67 @@ class ManualShop(Shop):
         return options
 
     def _launch(self, name, command):
-        environment = {**self.environment(), "BOOKSTORE_DATABASE": self.database,
-                       "BOOKSTORE_KEY_FILE": str(self.folder / ("fraud.key" if name == "fraud" else "platform.key"))}
+        environment = {
+            **self.environment(),
+            "BOOKSTORE_DATABASE": self.database,
+            "BOOKSTORE_KEY_FILE": str(self.folder / ("fraud.key" if name == "fraud" else "platform.key")),
+        }
         with open(self.folder / f"{name}.log", "a") as log:
-            self.processes[name] = subprocess.Popen(list(map(str, command)), env=environment, stdout=log, stderr=log,
-                                                    stdin=subprocess.DEVNULL)
+            self.processes[name] = subprocess.Popen(
+                list(map(str, command)), env=environment, stdout=log, stderr=log, stdin=subprocess.DEVNULL
+            )
 
     def start_service(self, name, program, *options):
-        self._launch(name, [BIN / program, "--listen", self.address(name),
-                            "--metrics-listen", f"{self.host(name)}:{self.METRICS_PORT}", *options])
+        self._launch(
+            name,
+            [
+                BIN / program,
+                "--listen",
+                self.address(name),
+                "--metrics-listen",
+                f"{self.host(name)}:{self.METRICS_PORT}",
+                *options,
+            ],
+        )
 
     def start_member(self, member, name=None, options=None):
         """Starts an executor. All members have the same arguments, apart from their id, address and directory."""
         name = name or member
         members = ",".join(f"{number}={self.address(number)}" for number in (1, 2, 3))
-        self.start_service(name, "order_executor", "--member", member, "--data", self.data(name),
-                           "--inventory", self.address("inventory"), "--payment", self.address("payment"),
-                           *(options or ["--members", members, "--bootstrap-expect", 3]))
+        self.start_service(
+            name,
+            "order_executor",
+            "--member",
+            member,
+            "--data",
+            self.data(name),
+            "--inventory",
+            self.address("inventory"),
+            "--payment",
+            self.address("payment"),
+            *(options or ["--members", members, "--bootstrap-expect", 3]),
+        )
 
     def start_orchestrator(self, verification=None, wrapper=()):
-        self._launch("orchestrator", [
-            *wrapper, BIN / "orchestrator", "--listen", self.url.removeprefix("http://"), "--plaintext",
-            "--metrics-listen", f"{self.host('orchestrator')}:{self.METRICS_PORT}",
-            "--admin-token-file", self.folder / "admin.token", "--executor", ",".join(self.members),
-            "--verification", verification or self.address("verification"),
-            *(word for name in ("fraud", "suggestions", "payment") for word in (f"--{name}", self.address(name)))])
+        self._launch(
+            "orchestrator",
+            [
+                *wrapper,
+                BIN / "orchestrator",
+                "--listen",
+                self.url.removeprefix("http://"),
+                "--plaintext",
+                "--metrics-listen",
+                f"{self.host('orchestrator')}:{self.METRICS_PORT}",
+                "--admin-token-file",
+                self.folder / "admin.token",
+                "--executor",
+                ",".join(self.members),
+                "--verification",
+                verification or self.address("verification"),
+                *(word for name in ("fraud", "suggestions", "payment") for word in (f"--{name}", self.address(name))),
+            ],
+        )
         wait_for(lambda: http(f"{self.url}/healthz").status == 200, "the orchestrator")
 
     def start(self, *names):

@@ -1,4 +1,5 @@
 """A shop with continuous backup, the loss of its disk during sales, and the check of what the restore has lost."""
+
 import concurrent.futures
 import contextlib
 import os
@@ -53,7 +54,7 @@ class RepositoryShop(SupervisedShop):
     def archive(self):
         """Waits until all commits so far are in the repository."""
         superuser = self.database.replace("bookstore@", "postgres@")
-        name, = sql(superuser, "SELECT pg_walfile_name(pg_switch_wal())")
+        (name,) = sql(superuser, "SELECT pg_walfile_name(pg_switch_wal())")
         wait_for(lambda: sql(superuser, "SELECT last_archived_wal FROM pg_stat_archiver")[0] >= name, name, 120)
 
     def destroy(self):

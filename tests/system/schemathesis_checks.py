@@ -1,4 +1,5 @@
 """Custom checks for `./bookstore test --suite schemathesis`."""
+
 import jsonschema_rs
 import schemathesis
 from schemathesis.core.failures import AcceptedNegativeData
@@ -6,8 +7,16 @@ from schemathesis.generation import GenerationMode
 
 # Errors that the schema cannot express: too many copies across lines, an unknown book, a card number in a name,
 # or a voucher that cannot be used.
-NOT_IN_SCHEMA = {"quantity_limit", "unknown_book", "card_number", "voucher_unknown", "voucher_expired",
-                 "voucher_used_up", "voucher_minimum", "voucher_not_applicable"}
+NOT_IN_SCHEMA = {
+    "quantity_limit",
+    "unknown_book",
+    "card_number",
+    "voucher_unknown",
+    "voucher_expired",
+    "voucher_used_up",
+    "voucher_minimum",
+    "voucher_not_applicable",
+}
 # The document gives each field one type, but the server converts these fields of forms (docs/api.md).
 INTEGERS = {"quantity", "version", "amount", "days", "expiry_month", "expiry_year"}
 CODES = {"book_id", "tracking_number", "provider_refund_id", "cvc", "postal_code", "email"}

@@ -1,4 +1,5 @@
 """The continuous backup of `up`: S3, outages of the repository, keys, retention and operator mistakes."""
+
 import os
 import shutil
 import signal
@@ -33,8 +34,9 @@ def s3(tmp_path):
 
 
 def start(shop, *options, exits=(0,)):
-    return shop.up("--backup-repository", shop.repository, "--backup-passphrase-file", shop.passphrase, *options,
-                   exits=exits)
+    return shop.up(
+        "--backup-repository", shop.repository, "--backup-passphrase-file", shop.passphrase, *options, exits=exits
+    )
 
 
 def backup_state(shop):
@@ -48,9 +50,12 @@ def wait_for_problem(shop, problem):
 
 def wait_until_recoverable(shop):
     """Waits until the shop reports the present as recoverable, and returns that time."""
-    now, = sql(shop.database, "SELECT now()")
-    wait_for(lambda: sql(shop.database, f"SELECT 1 FROM operators.backup_state WHERE recoverable_at > '{now}'"),
-             "a newer recoverable point", 120)
+    (now,) = sql(shop.database, "SELECT now()")
+    wait_for(
+        lambda: sql(shop.database, f"SELECT 1 FROM operators.backup_state WHERE recoverable_at > '{now}'"),
+        "a newer recoverable point",
+        120,
+    )
     return now
 
 
@@ -60,8 +65,10 @@ def base_backups(shop):
 
 def fill_wal_segments(shop, count):
     for _ in range(count):
-        sql(shop.database.replace("bookstore@", "postgres@"),
-            "SELECT pg_logical_emit_message(true, 'test', ''), pg_switch_wal()")
+        sql(
+            shop.database.replace("bookstore@", "postgres@"),
+            "SELECT pg_logical_emit_message(true, 'test', ''), pg_switch_wal()",
+        )
 
 
 def test_s3_repository_loses_at_most_a_minute_of_orders(s3, shop):
@@ -105,8 +112,11 @@ def test_wal_does_not_fill_a_small_disk_while_the_repository_hangs(s3, shop):
         start(shop, *s3.options)
         s3.process.send_signal(signal.SIGSTOP)
         completed = set()
-        wait_for(lambda: completed.update(wal.glob("archive_status/*.ready")) or len(completed) * 16 > 200,
-                 "more WAL than fits on the disk", 600)
+        wait_for(
+            lambda: completed.update(wal.glob("archive_status/*.ready")) or len(completed) * 16 > 200,
+            "more WAL than fits on the disk",
+            600,
+        )
         shop.sell("on-a-small-disk")
         print(f"{shutil.disk_usage(wal).used >> 20} MiB of WAL")
         assert "No space left" not in (shop.state / "logs/postgres.log").read_text()
@@ -178,10 +188,10 @@ def test_each_point_has_its_keys_and_settings_and_the_original_cannot_return(sho
 
 def test_damaged_base_backup_is_replaced_and_old_ones_expire(shop):
     start(shop, "--backup-keep", 2)
-    first, = base_backups(shop)
+    (first,) = base_backups(shop)
     (first / "bundle/1").unlink()
     shop.archive()
-    second, = wait_for(lambda: base_backups(shop) - {first}, "a new base backup", 300)
+    (second,) = wait_for(lambda: base_backups(shop) - {first}, "a new base backup", 300)
     wait_for_problem(shop, "")
     shop.down()
     shop.up("--backup-interval", "10s")

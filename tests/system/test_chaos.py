@@ -1,4 +1,5 @@
 """Kills processes under load. `./bookstore chaos` checks that no order is lost or charged twice."""
+
 import json
 
 import pytest
@@ -8,8 +9,9 @@ def test_killing_each_process_preserves_orders_and_causality(bookstore, pytestco
     rounds = ["--rounds", 3]
     if pytestconfig.getoption("slice"):
         rounds = ["--rounds", 1, "--processes=executor,orchestrator-1,payment,inventory,postgres,supervisor"]
-    bookstore("chaos", "--rate", 50, "--timelines", tmp_path / "timelines", *rounds,
-              "--seed", pytestconfig.getoption("seed"))
+    bookstore(
+        "chaos", "--rate", 50, "--timelines", tmp_path / "timelines", *rounds, "--seed", pytestconfig.getoption("seed")
+    )
     bookstore("check", "shiviz", tmp_path / "timelines")
 
 
@@ -28,5 +30,14 @@ def test_orders_complete_while_every_executor_has_a_slow_disk(bookstore):
 
 @pytest.mark.long
 def test_ten_minutes_of_mixed_faults_are_linearizable(bookstore, pytestconfig, tmp_path):
-    bookstore("chaos", "--history", tmp_path / "history", "--minutes", 10, "--rate", 50,
-              "--seed", pytestconfig.getoption("seed"))
+    bookstore(
+        "chaos",
+        "--history",
+        tmp_path / "history",
+        "--minutes",
+        10,
+        "--rate",
+        50,
+        "--seed",
+        pytestconfig.getoption("seed"),
+    )

@@ -1,4 +1,5 @@
 """Leader failures and membership changes in the executor cluster, under load."""
+
 import os
 import shutil
 import signal
@@ -10,14 +11,37 @@ import pytest
 
 @pytest.mark.long
 def test_repeated_leader_failures_are_linearizable(bookstore, pytestconfig, tmp_path):
-    bookstore("chaos", "--history", tmp_path / "history", "--rate", 100, "--rounds", 10,
-              "--processes", "leader,leader:freeze", "--calm", 2500, "--seed", pytestconfig.getoption("seed"))
+    bookstore(
+        "chaos",
+        "--history",
+        tmp_path / "history",
+        "--rate",
+        100,
+        "--rounds",
+        10,
+        "--processes",
+        "leader,leader:freeze",
+        "--calm",
+        2500,
+        "--seed",
+        pytestconfig.getoption("seed"),
+    )
 
 
 def test_partitions_restarts_and_membership_changes_are_linearizable(bookstore, pytestconfig, tmp_path):
-    bookstore("chaos", "--history", tmp_path / "history", "--rate", 50, "--rounds", 1,
-              "--processes", "leader,leader:minority,leader:mute,executors,executors:guest",
-              "--seed", pytestconfig.getoption("seed"))
+    bookstore(
+        "chaos",
+        "--history",
+        tmp_path / "history",
+        "--rate",
+        50,
+        "--rounds",
+        1,
+        "--processes",
+        "leader,leader:minority,leader:mute,executors,executors:guest",
+        "--seed",
+        pytestconfig.getoption("seed"),
+    )
 
 
 @pytest.mark.long
@@ -40,7 +64,9 @@ def test_resize_removes_the_leader_and_adds_members_that_kept_their_logs(platfor
 
     def resize(*arguments):
         platform.run("cluster", "resize", *arguments, "--members", members)
-        return [member["id"] for member in platform.json("cluster", "status")["members"] if member["role"] != "non_member"]
+        return [
+            member["id"] for member in platform.json("cluster", "status")["members"] if member["role"] != "non_member"
+        ]
 
     platform.run("cluster", "transfer", 3)
     platform.run("cluster", "remove", 1)

@@ -1,4 +1,5 @@
 """Checks this version against what record_release.py has recorded of each release (docs/adr/0134)."""
+
 import gzip
 import json
 import shutil
@@ -12,8 +13,10 @@ from recovery_shop import BOOK, DatabaseServer
 from security.shop_client import sql
 
 # Renamed fields are allowed, because only the binary encoding is sent and stored.
-BUF_RULES = {"version": "v2", "breaking": {"use": [
-    "WIRE", "PACKAGE_NO_DELETE", "PACKAGE_SERVICE_NO_DELETE", "RPC_NO_DELETE"]}}
+BUF_RULES = {
+    "version": "v2",
+    "breaking": {"use": ["WIRE", "PACKAGE_NO_DELETE", "PACKAGE_SERVICE_NO_DELETE", "RPC_NO_DELETE"]},
+}
 
 pytestmark = pytest.mark.parametrize("release", sorted(RELEASES.iterdir()), ids=lambda folder: folder.name)
 
@@ -35,8 +38,10 @@ def findings(*command):
 
 def test_protos_have_no_breaking_change(release, tmp_path):
     def breaking_changes(folder):
-        return findings("buf", "breaking", folder, "--against", release / "protos.binpb.gz",
-                        "--config", json.dumps(BUF_RULES))
+        return findings(
+            "buf", "breaking", folder, "--against", release / "protos.binpb.gz", "--config", json.dumps(BUF_RULES)
+        )
+
     assert breaking_changes(ROOT / "proto") == ""
 
     broken = shutil.copytree(ROOT / "proto", tmp_path / "proto")
@@ -49,10 +54,20 @@ def test_protos_have_no_breaking_change(release, tmp_path):
 def test_http_api_has_no_breaking_change(release, server, platform, tmp_path):
     def breaking_changes(document):
         (tmp_path / "new.json").write_text(json.dumps(document))
-        return findings("oasdiff", "breaking", "--fail-on=WARN", "--severity-levels", tmp_path / "levels",
-                        tmp_path / "old.json", tmp_path / "new.json")
-    (tmp_path / "levels").write_text("response-property-enum-value-added info\nresponse-optional-property-removed err\n"
-                                     "response-property-enum-value-removed err\n")
+        return findings(
+            "oasdiff",
+            "breaking",
+            "--fail-on=WARN",
+            "--severity-levels",
+            tmp_path / "levels",
+            tmp_path / "old.json",
+            tmp_path / "new.json",
+        )
+
+    (tmp_path / "levels").write_text(
+        "response-property-enum-value-added info\nresponse-optional-property-removed err\n"
+        "response-property-enum-value-removed err\n"
+    )
     (tmp_path / "old.json").write_bytes(gzip.decompress((release / "openapi.json.gz").read_bytes()))
     platform.up("--database", server.create(server.template))
     document = expect(200, call(platform, "GET", "/openapi.json"))
@@ -70,11 +85,23 @@ def test_http_api_has_no_breaking_change(release, server, platform, tmp_path):
 
 
 def test_shop_of_the_release_opens_and_finishes_its_orders(release, server, platform):
-    subprocess.run(["tar", "--extract", "--no-same-owner", "--file", release / "state.tar.xz", "-C", platform.state],
-                   check=True)
+    subprocess.run(
+        ["tar", "--extract", "--no-same-owner", "--file", release / "state.tar.xz", "-C", platform.state], check=True
+    )
     database = server.create()
-    subprocess.run(["pg_restore", "--single-transaction", "--no-owner", "--no-privileges", "--no-comments",
-                    "--dbname", database, platform.state / "database.dump"], check=True)
+    subprocess.run(
+        [
+            "pg_restore",
+            "--single-transaction",
+            "--no-owner",
+            "--no-privileges",
+            "--no-comments",
+            "--dbname",
+            database,
+            platform.state / "database.dump",
+        ],
+        check=True,
+    )
     recorded = json.loads((platform.state / "orders.json").read_text())
     orders = {state: Order(platform, *fields) for state, fields in recorded["by_state"].items()}
     platform.up("--database", database, "--moved")

@@ -1,4 +1,5 @@
 """A shop on an external server with 25 connections during migrations, backups, write failures and a failover."""
+
 import concurrent.futures
 import contextlib
 import itertools
@@ -35,14 +36,22 @@ class SmallServer:
             self.run("initdb", "--no-sync", "--encoding=UTF8", "--locale=C.UTF-8", "--auth=trust", "-U", "postgres")
         self.run("pg_ctl", "start", "-l", "log", "-o", f"-c max_connections=25 -p {place.port} -k {self.folder}")
         if not primary:
-            for statement in ("CREATE ROLE shop LOGIN CREATEROLE CREATEDB", "CREATE DATABASE shop OWNER shop",
-                              "GRANT pg_read_all_stats TO shop WITH ADMIN OPTION"):
+            for statement in (
+                "CREATE ROLE shop LOGIN CREATEROLE CREATEDB",
+                "CREATE DATABASE shop OWNER shop",
+                "GRANT pg_read_all_stats TO shop WITH ADMIN OPTION",
+            ):
                 sql(self.admin.removesuffix("shop"), statement)
             sql(self.admin, "CREATE EXTENSION vector")
 
     def run(self, program, *arguments, check=True):
-        subprocess.run([PROGRAMS / program, "-D", "data", *arguments], user="postgres" if ROOT_USER else None,
-                       cwd=self.folder, check=check, stdout=subprocess.DEVNULL)
+        subprocess.run(
+            [PROGRAMS / program, "-D", "data", *arguments],
+            user="postgres" if ROOT_USER else None,
+            cwd=self.folder,
+            check=check,
+            stdout=subprocess.DEVNULL,
+        )
 
     def set(self, name, value):
         sql(self.admin, f"ALTER SYSTEM SET {name} = '{value}'")
@@ -81,6 +90,7 @@ def monitoring(shop, path):
 @contextlib.contextmanager
 def selling(shop, name):
     """Five buyers per second browse and check out, without retries. Every order must complete."""
+
     def visit(buyer):
         assert http(f"{shop.url}/v1/books/{BOOK}").status == 200
         started = time.monotonic()
@@ -115,8 +125,16 @@ def test_backup_status_and_migrate_fit_beside_the_selling_shop(shop):
     numbers = itertools.count()
     migrate = [BIN / "bookstore", "migrate", "--database", shop.database]
     with selling(shop, "beside") as visits, concurrent.futures.ThreadPoolExecutor() as threads:
-        list(threads.map(repeat, [lambda: shop.run("backup", shop.folder / f"backup-{next(numbers)}"),
-                                  status, lambda: subprocess.run(migrate, check=True)]))
+        list(
+            threads.map(
+                repeat,
+                [
+                    lambda: shop.run("backup", shop.folder / f"backup-{next(numbers)}"),
+                    status,
+                    lambda: subprocess.run(migrate, check=True),
+                ],
+            )
+        )
     assert not re.search("connection slots|too many c", (shop.primary.folder / "log").read_text())
     assert int(*sql(shop.primary.admin, "SELECT count(*) FROM pg_stat_activity WHERE usename ~ '^shop_'")) <= 15
 
@@ -127,8 +145,12 @@ def test_migration_behind_a_25_second_dump_fails_no_checkout(shop, tmp_path):
     # The dump keeps its locks until its output is read.
     with selling(shop, "dump") as visits, subprocess.Popen(["pg_dump", shop.database], stdout=subprocess.PIPE) as dump:
         dump.stdout.read(1)
-        migrate = subprocess.Popen([BIN / "bookstore", "migrate", "--database", shop.database], text=True,
-                                   stdout=subprocess.PIPE, env={**os.environ, "BOOKSTORE_ROOT": str(tmp_path)})
+        migrate = subprocess.Popen(
+            [BIN / "bookstore", "migrate", "--database", shop.database],
+            text=True,
+            stdout=subprocess.PIPE,
+            env={**os.environ, "BOOKSTORE_ROOT": str(tmp_path)},
+        )
         end = len(visits) + 125
         wait_for(lambda: len(visits) >= end, "25 s of checkouts", seconds=120)
         assert migrate.poll() is None and http(f"{shop.url}/readyz").status == 200
@@ -162,9 +184,15 @@ def test_health_names_a_table_lock(shop, table):
     expect_recovery(shop)
 
 
-@pytest.mark.parametrize("service, privilege", [
-    ("orchestrator", "INSERT ON orders.order_line"), ("payment", "UPDATE ON payment.ledger"),
-    ("inventory", "UPDATE ON inventory.stock"), ("executor", "UPDATE (state) ON orders.published_executions")])
+@pytest.mark.parametrize(
+    "service, privilege",
+    [
+        ("orchestrator", "INSERT ON orders.order_line"),
+        ("payment", "UPDATE ON payment.ledger"),
+        ("inventory", "UPDATE ON inventory.stock"),
+        ("executor", "UPDATE (state) ON orders.published_executions"),
+    ],
+)
 def test_health_shows_a_revoked_privilege(shop, service, privilege):
     sql(shop.database, f"REVOKE {privilege} FROM shop_{service}")
     expect_report(shop, "permission denied", checkout_fails=service == "orchestrator")
@@ -173,8 +201,11 @@ def test_health_shows_a_revoked_privilege(shop, service, privilege):
 
 
 def test_health_shows_a_failing_trigger_and_the_shop_still_starts(shop):
-    sql(shop.database, "CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'on purpose'; END $$;"
-                       "CREATE TRIGGER fail BEFORE INSERT ON orders.orders FOR EACH ROW EXECUTE FUNCTION fail()")
+    sql(
+        shop.database,
+        "CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'on purpose'; END $$;"
+        "CREATE TRIGGER fail BEFORE INSERT ON orders.orders FOR EACH ROW EXECUTE FUNCTION fail()",
+    )
     expect_report(shop, "on purpose")
     shop.down()
     assert "orders cannot be written" in shop.up()
@@ -183,10 +214,14 @@ def test_health_shows_a_failing_trigger_and_the_shop_still_starts(shop):
     expect_recovery(shop)
 
 
-@pytest.mark.parametrize("setting, bad, good, words", [
-    ("default_transaction_read_only", "on", "off", "read-only"),
-    ("synchronous_standby_names", "absent", "*", "every commit waits"),
-    ("synchronous_standby_names", "ANY 2 (*)", "*", "every commit waits")])
+@pytest.mark.parametrize(
+    "setting, bad, good, words",
+    [
+        ("default_transaction_read_only", "on", "off", "read-only"),
+        ("synchronous_standby_names", "absent", "*", "every commit waits"),
+        ("synchronous_standby_names", "ANY 2 (*)", "*", "every commit waits"),
+    ],
+)
 def test_health_shows_a_setting_that_stops_writes(shop, setting, bad, good, words):
     shop.primary.set(setting, bad)
     expect_report(shop, words)

@@ -2,6 +2,7 @@
 
 The tests assert counts, not times. bench/README.md describes the measurements.
 """
+
 import contextlib
 import datetime
 import json
@@ -59,9 +60,13 @@ def test_costs_per_order_are_within_the_limits(bookstore):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("options, error", [
-    (["--rate", 0.1], "no order was sent"),
-    (["--rate", 1, "--orchestrators-urls", "http://127.0.0.1:1"], "no order was accepted")])
+@pytest.mark.parametrize(
+    "options, error",
+    [
+        (["--rate", 0.1], "no order was sent"),
+        (["--rate", 1, "--orchestrators-urls", "http://127.0.0.1:1"], "no order was accepted"),
+    ],
+)
 def test_benchmark_without_an_accepted_order_fails(shop, capfd, options, error):
     with pytest.raises(AssertionError, match="failed"):
         shop.run("bench", "checkout", "--seconds", 1, "--warm-up", 0, *options)
@@ -83,18 +88,26 @@ def rows_read(shop):
     """Returns the number of entries read so far, by table and index. Ends the sessions so that they report theirs."""
     # A session that has at most applied its settings has read nothing. Ending it would be a failed connect, after
     # which the pool refuses requests for Pool::kConnectPauseMs.
-    ended = sql(shop, """
+    ended = sql(
+        shop,
+        """
         WITH session AS MATERIALIZED (
           SELECT pid FROM pg_stat_activity
           WHERE usename <> 'postgres' AND query <> '' AND query NOT LIKE 'SET statement_timeout = %; SET idle_in%')
-        SELECT array_agg(pid) FROM session WHERE pg_terminate_backend(pid)""")
+        SELECT array_agg(pid) FROM session WHERE pg_terminate_backend(pid)""",
+    )
     wait_until(shop, f"NOT EXISTS (SELECT FROM pg_stat_activity WHERE pid = ANY ('{ended or '{}'}'))")
-    return json.loads(sql(shop, """
+    return json.loads(
+        sql(
+            shop,
+            """
         SELECT json_object_agg(relation, rows) FROM (
           SELECT relid::regclass AS relation, seq_tup_read AS rows FROM pg_stat_user_tables
           UNION ALL SELECT indexrelid::regclass, idx_tup_read FROM pg_stat_user_indexes) counts
         WHERE relation::text !~ '^(catalogue|inventory.stock|suggestions.book_)'  -- These grow with the catalogue.
-        """))
+        """,
+        )
+    )
 
 
 @contextlib.contextmanager
@@ -141,17 +154,49 @@ def test_checkout_and_metrics_read_few_rows(old_shop):
             get(old_shop, f"http://{address}/metrics")
 
 
-STATES = ["received", "awaiting_payment", "in_review", "submitting", "accepted", "executing", "needs_attention",
-          "completed", "failed", "rejected", "canceled"]
+STATES = [
+    "received",
+    "awaiting_payment",
+    "in_review",
+    "submitting",
+    "accepted",
+    "executing",
+    "needs_attention",
+    "completed",
+    "failed",
+    "rejected",
+    "canceled",
+]
 ADMIN_PATHS = [
-    "orders", "orders?cursor={order}", "orders?from={day}&to={day}", "orders?state=failed&to={day}",
+    "orders",
+    "orders?cursor={order}",
+    "orders?from={day}&to={day}",
+    "orders?state=failed&to={day}",
     *(f"orders?state={state}" for state in STATES),
     *(f"orders?fulfilment={status}" for status in ("unshipped", "partly_shipped", "shipped", "canceled")),
-    "orders?q=nomatch", "orders?q={order}", "orders?q={number}", "orders?q={email}",
-    "orders/{order}", "orders/{order}/fulfilment", "orders/{order}/timeline",
-    "tasks", "packing", "packing?cursor={order}", "sales/export?from={day}&to={day}", "changes",
-    "messages", "messages?status=failed", "messages?channel=webhook", "messages?order_id={order}",
-    "webhooks", "vouchers", "fraud/labels", "fraud/lists", "fraud/models", "audit-log", "sales/summary",
+    "orders?q=nomatch",
+    "orders?q={order}",
+    "orders?q={number}",
+    "orders?q={email}",
+    "orders/{order}",
+    "orders/{order}/fulfilment",
+    "orders/{order}/timeline",
+    "tasks",
+    "packing",
+    "packing?cursor={order}",
+    "sales/export?from={day}&to={day}",
+    "changes",
+    "messages",
+    "messages?status=failed",
+    "messages?channel=webhook",
+    "messages?order_id={order}",
+    "webhooks",
+    "vouchers",
+    "fraud/labels",
+    "fraud/lists",
+    "fraud/models",
+    "audit-log",
+    "sales/summary",
 ]
 
 
@@ -159,7 +204,9 @@ ADMIN_PATHS = [
 @pytest.mark.parametrize("path", ADMIN_PATHS)
 def test_console_request_reads_few_rows(old_shop, path):
     day = datetime.date.today() - datetime.timedelta(days=500)
-    order, email = sql(old_shop, "SELECT order_id, customer_email FROM orders.orders ORDER BY 1 OFFSET 1000 LIMIT 1").split("|")
+    order, email = sql(
+        old_shop, "SELECT order_id, customer_email FROM orders.orders ORDER BY 1 OFFSET 1000 LIMIT 1"
+    ).split("|")
     with bounded_reads(old_shop):
         get(old_shop, f"{old_shop.url}/admin/v1/" + path.format(day=day, order=order, number=order[-8:], email=email))
 
@@ -173,11 +220,14 @@ def test_start_sweepers_and_retention_read_few_rows(old_shop, monkeypatch):
     with bounded_reads(old_shop):
         old_shop.run("down")
         old_shop.up()
-        wait_until(old_shop, """
+        wait_until(
+            old_shop,
+            """
             (SELECT min(updated_at) FROM orders.orders WHERE state = 'completed' AND anonymised_at IS NULL)
               > now() - interval '729 days 1 hour'
             AND (SELECT min(updated_at) FROM orders.orders WHERE state = 'completed' AND NOT history_deleted)
               > now() - interval '29 days 1 hour'
             AND (SELECT created_at FROM orders.change WHERE position IS NOT NULL ORDER BY position LIMIT 1)
               > now() - interval '29 days 1 hour'
-            AND (SELECT created_at FROM orders.message ORDER BY message_id LIMIT 1) > now() - interval '29 days 1 hour'""")
+            AND (SELECT created_at FROM orders.message ORDER BY message_id LIMIT 1) > now() - interval '29 days 1 hour'""",
+        )

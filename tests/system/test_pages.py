@@ -1,4 +1,5 @@
 """Runs the browser tests in tests/pages against a new platform."""
+
 import pytest
 from browser_tests import PAGES, needs_playwright, run_browser_tests
 from conftest import temporary_platform
@@ -10,7 +11,7 @@ def pytest_generate_tests(metafunc):
     if metafunc.config.getoption("slice"):
         files.remove("layout.test.js")  # It takes several times as long as most other files.
         files.remove("browsers.test.js")  # It needs Firefox.
-        files = files[int(metafunc.config.getoption("seed")) % 4::4]
+        files = files[int(metafunc.config.getoption("seed")) % 4 :: 4]
     metafunc.parametrize("file", files)
 
 

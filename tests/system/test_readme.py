@@ -1,4 +1,5 @@
 """Runs the commands that the README, the guided tour and the operations runbook document."""
+
 import json
 import re
 import shutil
@@ -44,7 +45,9 @@ def test_documented_commands_succeed_and_metrics_pass_promtool(platform, booksto
     place_readme_order(platform)
     status = platform.run("status")
     assert "unix:" in status and "warning" not in status and " 0 B" not in status
-    assert not re.search("no_client_address|does not take part|ERROR", (platform.state / "logs/platform.log").read_text())
+    assert not re.search(
+        "no_client_address|does not take part|ERROR", (platform.state / "logs/platform.log").read_text()
+    )
     platform.run("demo")
     platform.run("orders", "list", "needs_attention")
     platform.run("breakers")
@@ -82,10 +85,13 @@ def test_experiments_of_the_tour_show_what_it_describes(platform):
     platform.up("--fault-injection")
     validation, clocks, breaker, election, queue = (
         subprocess.check_output([*command.split(), "--state", platform.state], cwd=ROOT, text=True)
-        for command in experiments)
+        for command in experiments
+    )
     print(validation, clocks, breaker, election, queue, sep="\n")
 
-    assert "422 billing_invalid" in validation and "Init failed CANCELLED" in validation and "CheckCard" not in validation
+    assert (
+        "422 billing_invalid" in validation and "Init failed CANCELLED" in validation and "CheckCard" not in validation
+    )
 
     clock = {event: json.loads(vector) for vector, event in re.findall(r"(\[.*\]) +\S+ +(.*)", clocks)}
 

@@ -1,4 +1,5 @@
 """Disaster recovery on real processes. The tests run the commands of docs/runbook and end with Shop.verify()."""
+
 import concurrent.futures
 import os
 import pathlib
@@ -13,15 +14,30 @@ import types
 
 import pytest
 from fulfilment.fulfilment_client import Order, expect
-from recovery_shop import (CATALOGUE, PROBLEM_EXITS, DatabaseServer, ManualShop, SupervisedShop, copy, http,
-                           runbook_blocks, sql, wait_for)
+from recovery_shop import (
+    CATALOGUE,
+    PROBLEM_EXITS,
+    DatabaseServer,
+    ManualShop,
+    SupervisedShop,
+    copy,
+    http,
+    runbook_blocks,
+    sql,
+    wait_for,
+)
 
 long = pytest.mark.long
 
 # Each member starts first once, and each pair of members is the first possible quorum once.
-every_start_order = pytest.mark.parametrize("order", [
-    pytest.param((1, 2, 3), id="123", marks=long), pytest.param((2, 3, 1), id="231"),
-    pytest.param((3, 1, 2), id="312", marks=long)])
+every_start_order = pytest.mark.parametrize(
+    "order",
+    [
+        pytest.param((1, 2, 3), id="123", marks=long),
+        pytest.param((2, 3, 1), id="231"),
+        pytest.param((3, 1, 2), id="312", marks=long),
+    ],
+)
 
 
 @pytest.fixture(scope="session")
@@ -96,6 +112,7 @@ def test_every_runbook_block_is_run_by_a_test():
 
 
 # The log and the database are from different times.
+
 
 @long
 def test_old_executor_directories_close_checkout_until_reconcile_resubmits_the_orders(shop):
@@ -190,6 +207,7 @@ def test_old_state_folder_is_detected_from_the_provider(shop):
 def test_old_database_with_payment_intents_ends_with_no_open_hold_and_names_the_lost_orders(shop):
     def intents():
         return dict(row.split("|") for row in sql(shop.provider, "SELECT order_id, status FROM sandbox.intent"))
+
     shop.up()
     passed, post_passed = shop.pay("passed", "threeDSecure2Required")
     canceled, post_canceled = shop.pay("canceled", "threeDSecure2Required")
@@ -210,14 +228,23 @@ def test_old_database_with_payment_intents_ends_with_no_open_hold_and_names_the_
     shop.up()
     shop.wait_until_closed("database_older", "provider_ahead")
     shop.run("reconcile", "--yes")
-    wait_for(lambda: sql(shop.database, f"SELECT state FROM orders.orders WHERE order_id = '{canceled}'") == ["rejected"],
-             "the end of the canceled order", seconds=60)
+    wait_for(
+        lambda: sql(shop.database, f"SELECT state FROM orders.orders WHERE order_id = '{canceled}'") == ["rejected"],
+        "the end of the canceled order",
+        seconds=60,
+    )
     shop.sell("after-recovery")
     findings = shop.json("audit", "--wait", 30)["findings"]
     assert {(finding["name"], finding["subject"]) for finding in findings} == {("lost", charged), ("lost", held)}
     assert passed in shop.completed() and not shop.json("reconcile", "--dry-run")["needed"]
-    assert intents() == {passed: "succeeded", charged: "succeeded", canceled: "canceled", held: "canceled",
-                         challenged: "canceled", shop.orders["after-recovery"][0]: "succeeded"}
+    assert intents() == {
+        passed: "succeeded",
+        charged: "succeeded",
+        canceled: "canceled",
+        held: "canceled",
+        challenged: "canceled",
+        shop.orders["after-recovery"][0]: "succeeded",
+    }
 
 
 def sell_after_snapshot(shop, server):
@@ -232,8 +259,9 @@ def sell_after_snapshot(shop, server):
 
 
 @long
-@pytest.mark.parametrize("first, second", [((1, 2, 3), ("payment",)), (("payment",), (1, 2, 3))],
-                         ids=["executors-first", "payment-first"])
+@pytest.mark.parametrize(
+    "first, second", [((1, 2, 3), ("payment",)), (("payment",), (1, 2, 3))], ids=["executors-first", "payment-first"]
+)
 def test_old_database_is_detected_by_whichever_service_starts_first(manual, server, first, second):
     old = sell_after_snapshot(manual, server)
     manual.kill(1, 2, 3, "payment")
@@ -280,6 +308,7 @@ def test_reconcile_killed_in_its_transaction_keeps_checkout_closed_and_can_be_re
 
 
 # Backup and restore.
+
 
 def back_up_under_load(shop, files):
     """Takes a backup at 50 orders/s, and returns the buyers whose checkouts ended before it began."""
@@ -330,8 +359,9 @@ def test_restore_beside_surviving_logs_names_the_later_orders(shop):
     shop.pause_execution()
     shop.buy("c")
 
-    output = shop.runbook("restore-from-backup", "Replace the database of a state folder",
-                          BACKUP=shop.folder / "backup")
+    output = shop.runbook(
+        "restore-from-backup", "Replace the database of a state folder", BACKUP=shop.folder / "backup"
+    )
     assert "checkout is closed: the database was restored" in output and "checkout is open" in output
     assert "must act" not in output and "run './bookstore reconcile'" not in output
     shop.verify(lost="bc")
@@ -350,11 +380,12 @@ def test_restore_keeps_earlier_refunds_and_reports_later_ones_without_sending_th
     shipped.wait_for_refund(shipped.refund(amount=200))
     canceled.wait_for_refund(canceled.refund(all=True, restock=True))
 
-    output = shop.runbook("restore-from-backup", "Replace the database of a state folder",
-                          BACKUP=shop.folder / "backup")
+    output = shop.runbook(
+        "restore-from-backup", "Replace the database of a state folder", BACKUP=shop.folder / "backup"
+    )
     assert shipped.id in output and canceled.id in output
     for order, repeated in (shipped, {"amount": 200}), (canceled, {"all": True, "restock": True}):
-        unmatched, = wait_for(lambda: order.fulfilment()["unmatched_refunds"], "the later refund")
+        (unmatched,) = wait_for(lambda: order.fulfilment()["unmatched_refunds"], "the later refund")
         assert ("refund_booked", order.id) in {(f["name"], f["subject"]) for f in shop.json("audit")["findings"]}
         refund = order.refund(**repeated)
         expect(200, order.change(f"/refunds/{refund}/assign", provider_refund_id=unmatched["id"]))
@@ -398,7 +429,7 @@ def test_missing_database_and_wrong_provider_are_refused_and_restored_orders_can
     output = shop.runbook("restore-from-backup", "Review the unfinished orders", exits=(0, 3))
     assert "unfinished orders: 2." in output
     assert "voters" not in shop.run("status", exits=(0, 1))
-    order, = shop.orders.pop("c")
+    (order,) = shop.orders.pop("c")
     assert order in output.partition("checkout is open")[2]
     shop.run("orders", "abort", order, "--reason", "canceled later")
     shop.run("breakers", "release", "payment/execution")
@@ -411,8 +442,9 @@ def move_to_external_database(shop, server):
     shop.run("backup", shop.folder / "backup", "--quick")
     key = shutil.copy(shop.state / "platform.key", shop.folder)
     shutil.rmtree(shop.state)
-    shop.run("restore", shop.folder / "backup", "--key", key, "--database", url, "--new-cluster",
-             "--take-over", "--yes")
+    shop.run(
+        "restore", shop.folder / "backup", "--key", key, "--database", url, "--new-cluster", "--take-over", "--yes"
+    )
     return url
 
 
@@ -447,6 +479,7 @@ def test_copy_of_a_state_folder_with_a_linked_database_is_refused_and_backup_has
 
 
 # Bootstrap and identity.
+
 
 @every_start_order
 def test_empty_members_with_identical_arguments_bootstrap_one_cluster_after_all_have_started(manual, order):
@@ -558,7 +591,10 @@ def test_leader_of_another_database_is_reported_and_gets_no_order(manual, server
 
     wait_for(lambda: manual.cluster()["leader_conflict"], "two leaders")
     wait_for(lambda: "two_leaders" in manual.readyz("orchestrator").body, "/readyz to report two leaders")
-    assert "bookstore_leader_conflict 1" in http(f"http://{manual.host('orchestrator')}:{manual.METRICS_PORT}/metrics").body
+    assert (
+        "bookstore_leader_conflict 1"
+        in http(f"http://{manual.host('orchestrator')}:{manual.METRICS_PORT}/metrics").body
+    )
     *why, cluster_id = manual.runbook("two-leaders", "Diagnosis", exits=(1,), URL=manual.database).splitlines()
     assert any("two leaders" in line and cluster_id in line for line in why)
     manual.sell("a", "b", "c")
@@ -570,6 +606,7 @@ def test_leader_of_another_database_is_reported_and_gets_no_order(manual, server
 
 
 # One member has lost entries.
+
 
 def truncate_wal(folder, old):
     os.truncate(wal_segments(folder)[-1], len(wal_segments(old)[-1].read_bytes().rstrip(b"\0")) + 100)
@@ -584,8 +621,9 @@ def restore_old_copy(folder, old):
 
 
 @every_start_order
-@pytest.mark.parametrize("damage", [truncate_wal, pytest.param(delete_wal, marks=long),
-                                    pytest.param(restore_old_copy, marks=long)])
+@pytest.mark.parametrize(
+    "damage", [truncate_wal, pytest.param(delete_wal, marks=long), pytest.param(restore_old_copy, marks=long)]
+)
 def test_damaged_member_does_not_elect_a_member_that_lacks_accepted_orders(manual, damage, order):
     manual.up()
     manual.kill(3)
@@ -597,8 +635,10 @@ def test_damaged_member_does_not_elect_a_member_that_lacks_accepted_orders(manua
     manual.buy("b", "c", "d")
     # An old copy is recognised once the database has the member's later progress.
     last = max(member["applied"] for member in manual.cluster()["members"])
-    wait_for(lambda: sql(manual.database, f"SELECT id FROM executor.member WHERE id = 2 AND applied_index >= {last}"),
-             "the progress of member 2")
+    wait_for(
+        lambda: sql(manual.database, f"SELECT id FROM executor.member WHERE id = 2 AND applied_index >= {last}"),
+        "the progress of member 2",
+    )
     manual.kill(1, 2)
     damage(manual.data(2), manual.data("old"))
 
@@ -647,6 +687,7 @@ def test_member_is_rebuilt_from_the_leader_while_the_shop_sells(shop):
 
 # Lost quorum.
 
+
 @long
 @pytest.mark.parametrize("wiped", [(1, 2), (1, 2, 3)], ids=["one-survivor", "no-survivor"])
 def test_force_new_after_a_lost_majority_completes_every_order(shop, wiped):
@@ -688,6 +729,7 @@ def test_old_majority_that_returns_after_force_new_joins_the_new_cluster(manual,
 
 
 # Connections and processes.
+
 
 @long
 def test_frozen_peer_is_replaced_within_10_s_of_its_name_moving(manual):
@@ -739,15 +781,20 @@ def test_wrong_fencing_token_stops_execution_until_reconcile(shop, token):
     shop.run("breakers", "open", "payment/execution", "--reason", "test")
     shop.resume_execution()
     wait_for(lambda: sql(shop.database, "SELECT 1 FROM inventory.participant WHERE state = 'prepared'"), "the hold")
-    sql(shop.database, f"""
+    sql(
+        shop.database,
+        f"""
         UPDATE inventory.fencing_token SET highest = {token};
         UPDATE inventory.participant SET fencing_token = {token} WHERE state = 'prepared';
         INSERT INTO inventory.participant (order_id, state, fencing_token, book_ids, quantities, clock)
-        VALUES ('ord_00000000000000000000000002', 'aborted', {token}, '{{}}', '{{}}', '')""")
+        VALUES ('ord_00000000000000000000000002', 'aborted', {token}, '{{}}', '{{}}', '')""",
+    )
     shop.run("breakers", "release", "payment/execution")
 
-    wait_for(lambda: "has seen a newer leader" in shop.runbook("wrong-fencing-token", "Diagnosis", exits=(0, 1, 2, 3)),
-             "the fenced leader")
+    wait_for(
+        lambda: "has seen a newer leader" in shop.runbook("wrong-fencing-token", "Diagnosis", exits=(0, 1, 2, 3)),
+        "the fenced leader",
+    )
     assert f"fencing token, {token}, is above" in shop.runbook("wrong-fencing-token", "Commands")
     shop.sell("c")
     shop.verify()

@@ -1,4 +1,5 @@
 """Restores of a continuous backup, with pgBackRest and real processes. The provider's ledger is in another server."""
+
 import signal
 import subprocess
 
@@ -14,8 +15,16 @@ pytestmark = pytest.mark.long
 def shop(server, template):
     shop = RepositoryShop(server, template)
     try:
-        shop.up("--backup-repository", shop.repository, "--backup-passphrase-file", shop.passphrase,
-                "--backup-keep", 9, "--shop-name", "Restored Books")
+        shop.up(
+            "--backup-repository",
+            shop.repository,
+            "--backup-passphrase-file",
+            shop.passphrase,
+            "--backup-keep",
+            9,
+            "--shop-name",
+            "Restored Books",
+        )
         wait_for(lambda: shop.json("status")["backup"]["state"] == "ok", "the first base backup", 300)
         yield shop
     finally:
@@ -35,8 +44,9 @@ def test_dead_disk_loses_at_most_a_minute_of_orders_and_lists_each(shop):
         sales.wait_for(425)
         shop.destroy()
 
-    output = shop.runbook("restore-from-backup", "Take over from a repository", REPOSITORY=shop.repository,
-                          PASSPHRASE=shop.passphrase)
+    output = shop.runbook(
+        "restore-from-backup", "Take over from a repository", REPOSITORY=shop.repository, PASSPHRASE=shop.passphrase
+    )
     assert "base backup" in output and "shop-name=Restored Books" in output and "backup-keep=9" in output
     verify_loss(shop, sales, output)
     wait_for(lambda: shop.json("status")["backup"]["state"] == "ok", "archiving to continue", 300)
@@ -53,7 +63,7 @@ def test_chosen_time_is_restored_and_both_timelines_stay_restorable(shop):
         shop.destroy()
 
     output = shop.restore("--take-over", "--yes", "--time", chosen)
-    later, = shop.orders["later"]
+    (later,) = shop.orders["later"]
     assert earlier <= shop.completed() and later in verify_loss(shop, sales, output)
 
     wait_for(lambda: shop.json("status")["backup"]["state"] == "ok", "a base backup of the new timeline", 300)
@@ -81,11 +91,23 @@ def test_drill_does_not_affect_the_selling_original_and_cannot_take_over_beside_
     drill.provider = shop.provider
     try:
         with Sales(shop) as sales:
-            assert "still running" in drill.run("restore", shop.repository, "--backup-passphrase-file", shop.passphrase,
-                                                "--take-over", "--yes", exits=(1,))
+            assert "still running" in drill.run(
+                "restore",
+                shop.repository,
+                "--backup-passphrase-file",
+                shop.passphrase,
+                "--take-over",
+                "--yes",
+                exits=(1,),
+            )
             assert not drill.state.exists()
-            drill.runbook("restore-from-backup", "Run a drill", REPOSITORY=shop.repository, PASSPHRASE=shop.passphrase,
-                          DRILL=drill.state)
+            drill.runbook(
+                "restore-from-backup",
+                "Run a drill",
+                REPOSITORY=shop.repository,
+                PASSPHRASE=shop.passphrase,
+                DRILL=drill.state,
+            )
             drill.up("--backup-repository", shop.repository, "--backup-passphrase-file", shop.passphrase, exits=(1,))
             assert "must act" not in drill.up()
             drill.wait_until_closed("drill")
@@ -112,7 +134,7 @@ def test_bad_input_and_damage_change_nothing(shop):
         shop.sell(buyer)
         shop.archive()
         if buyer == "a":
-            middle, = sql(shop.database, "SELECT pg_walfile_name(pg_current_wal_lsn() + 1)")
+            (middle,) = sql(shop.database, "SELECT pg_walfile_name(pg_current_wal_lsn() + 1)")
     shop.destroy()
     intact = shop.folder / "intact"
     copy(shop.repository, intact)

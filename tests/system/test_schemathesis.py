@@ -1,4 +1,5 @@
 """Runs Schemathesis on every operation of the OpenAPI document that a platform serves."""
+
 import json
 import os
 import subprocess
@@ -37,7 +38,23 @@ def test_responses_match_the_document_and_no_process_crashes(schemathesis, platf
         "PYTHONDONTWRITEBYTECODE": "1",
     }
     examples = "8" if pytestconfig.getoption("slice") else "100"
-    subprocess.run([schemathesis, "--config-file", HERE / "schemathesis.toml", "run", f"{url}/openapi.json",
-                    "--seed", pytestconfig.getoption("seed"), "--max-examples", examples, "--workers", "1",
-                    "--no-color"], cwd=tmp_path, env=os.environ | environment, check=True)
+    subprocess.run(
+        [
+            schemathesis,
+            "--config-file",
+            HERE / "schemathesis.toml",
+            "run",
+            f"{url}/openapi.json",
+            "--seed",
+            pytestconfig.getoption("seed"),
+            "--max-examples",
+            examples,
+            "--workers",
+            "1",
+            "--no-color",
+        ],
+        cwd=tmp_path,
+        env=os.environ | environment,
+        check=True,
+    )
     assert [service["name"] for service in platform.json("status")["services"] if service.get("restarts")] == []

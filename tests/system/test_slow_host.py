@@ -1,4 +1,5 @@
 """A shop with the default settings keeps selling on slow disks and on a quarter of a core."""
+
 import collections
 import concurrent.futures
 import contextlib
@@ -46,8 +47,11 @@ class SlowShop:
     def gauges(self, name):
         """Returns a metric of each executor that is running."""
         pages = {each: http(f"http://{self.endpoints['services'][each]['metrics']}/metrics").body for each in EXECUTORS}
-        return {each: float(match[1]) for each, page in pages.items()
-                if (match := re.search(rf"^bookstore_executor_{name} (\S+)", page, re.MULTILINE))}
+        return {
+            each: float(match[1])
+            for each, page in pages.items()
+            if (match := re.search(rf"^bookstore_executor_{name} (\S+)", page, re.MULTILINE))
+        }
 
     def term(self):
         return max(self.gauges("term").values())
@@ -65,8 +69,7 @@ class SlowShop:
     def buy(self):
         """Sends one checkout with a payment method, and does not retry it."""
         buyer = "".join(random.choices(string.ascii_lowercase, k=16))  # Digits could look like a card number.
-        body = checkout_request(buyer) | {"payment": {"method": f"pm_card_visa_{buyer}"},
-                                          "expected_total": self.total}
+        body = checkout_request(buyer) | {"payment": {"method": f"pm_card_visa_{buyer}"}, "expected_total": self.total}
         del body["card"]
         status, reply = http(f"{self.platform.url}/v1/checkout", body, JSON | {"Idempotency-Key": buyer})
         return "accepted" if status == 202 else json.loads(reply)["code"] if status else reply
@@ -192,8 +195,16 @@ def test_leader_transfer_is_repeated_after_a_stall_of_the_target(slow_shop):
     acquired = log.read_text().count("leadership_acquired")
     slow_shop.delay_syncs(3000, target)
     slow_shop.sell(rate=1, seconds=1)
-    with subprocess.Popen([BIN / "bookstorectl", "cluster", "transfer", str(EXECUTORS.index(target) + 1),
-                           "--state", slow_shop.platform.state]) as transfer:
+    with subprocess.Popen(
+        [
+            BIN / "bookstorectl",
+            "cluster",
+            "transfer",
+            str(EXECUTORS.index(target) + 1),
+            "--state",
+            slow_shop.platform.state,
+        ]
+    ) as transfer:
         wait_for(lambda: log.read_text().count("leadership_acquired") > acquired, "an aborted transfer")
         slow_shop.delay_syncs(0, target)
     assert transfer.returncode == 0 and slow_shop.leader() == target

@@ -3,6 +3,7 @@
 The roots get the host's resolver, proxy, registry and certificate settings. The two downloads from GitHub are supplied
 from Debian's identical files.
 """
+
 import os
 import pathlib
 import re
@@ -47,9 +48,29 @@ class System:
     def start(self, script, *namespaces):
         """Starts `script` in the clone. All its processes end with it."""
         return subprocess.Popen(
-            ["unshare", "--mount", "--pid", "--fork", "--kill-child", *namespaces, "sh", "-ec", ENTER, self.folder,
-             f"--userspec={self.user}:{self.user}", self.folder, "bash", "-ec", f"cd ~/bookstore; {script}; exit"],
-            env=self.environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True)
+            [
+                "unshare",
+                "--mount",
+                "--pid",
+                "--fork",
+                "--kill-child",
+                *namespaces,
+                "sh",
+                "-ec",
+                ENTER,
+                self.folder,
+                f"--userspec={self.user}:{self.user}",
+                self.folder,
+                "bash",
+                "-ec",
+                f"cd ~/bookstore; {script}; exit",
+            ],
+            env=self.environment,
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        )
 
     def run(self, script, *namespaces, status=0):
         started, process = time.monotonic(), self.start(script, *namespaces)
@@ -89,8 +110,12 @@ def plain_linux(folder):
     subprocess.run("rm -r usr/bin/apt* usr/bin/dpkg* usr/bin/perl* usr/lib/apt", shell=True, cwd=folder, check=True)
     (folder / "usr/lib/os-release").write_text("ID=linux\n")
     shutil.copy(micromamba, folder / "usr/local/bin")
-    subprocess.run(["bash", "-ec", "source tools/log.sh; source tools/pgvector.sh; download_pinned_pgvector"], cwd=ROOT,
-                   env={**os.environ, "ROOT": str(ROOT)}, check=True)
+    subprocess.run(
+        ["bash", "-ec", "source tools/log.sh; source tools/pgvector.sh; download_pinned_pgvector"],
+        cwd=ROOT,
+        env={**os.environ, "ROOT": str(ROOT)},
+        check=True,
+    )
     (archive,) = (ROOT / "build/pgvector/source").glob("*.orig.tar.gz")
     for name, source in {"PGVECTOR": archive, "MUSTACHE": "/usr/include/kainjow/mustache.hpp"}.items():
         shutil.copy(source, folder / "opt" / name)
@@ -123,7 +148,7 @@ def test_installation_failures(plain_linux):
     system.run("./bookstore test script_help")
     assert "download" not in system.run("./bookstore test script_help", "--net")
     assert system.run("find ~/.cache/bookstore ! -type l -perm /go=w") == ""
-    progress = system.run('ROOT=$PWD; source tools/conda.sh; describe_conda_downloads ~/.cache/bookstore/pkgs')
+    progress = system.run("ROOT=$PWD; source tools/conda.sh; describe_conda_downloads ~/.cache/bookstore/pkgs")
     assert re.fullmatch(r"  (\d+) of \1 packages\n", progress)
 
 

@@ -7,6 +7,7 @@ Replaces three members, one at a time, with a build whose format version is one 
 phase. Checks that the format version rises only after the last member is upgraded, that an old member is rejected
 from then on, that all state hashes match, and that the audit passes.
 """
+
 import json
 import os
 import pathlib
@@ -58,8 +59,9 @@ class Platform:
         port = 20000 + os.getpid() % 10000
         command = [self.bin / "bookstore", "up", "--http", str(port), "--executors", "3", *self.options]
         with open(self.folder / "up.log", "w") as output:
-            subprocess.Popen([*command, "--owner", str(os.getpid()), "--state", self.state], stdout=output,
-                             stderr=subprocess.STDOUT)
+            subprocess.Popen(
+                [*command, "--owner", str(os.getpid()), "--state", self.state], stdout=output, stderr=subprocess.STDOUT
+            )
 
         def is_ready():
             try:
@@ -67,6 +69,7 @@ class Platform:
                     return response.status == 200 and all(self.is_healthy_voter(member) for member in (1, 2, 3))
             except OSError:
                 return False
+
         wait_for(is_ready, "the platform did not start")
 
     def install(self, version):
@@ -133,9 +136,23 @@ class LoadGenerator(threading.Thread):
     def run(self):
         while not self.stopping.is_set() and not self.error:
             result = subprocess.run(
-                [self.platform.bin / "bookstore_bench", "bench", "checkout", "--state", self.platform.state, "--rate",
-                 str(ORDERS_PER_SECOND), "--seconds", str(LOAD_RUN_S), "--warm-up", "0", "--json"],
-                capture_output=True, text=True)
+                [
+                    self.platform.bin / "bookstore_bench",
+                    "bench",
+                    "checkout",
+                    "--state",
+                    self.platform.state,
+                    "--rate",
+                    str(ORDERS_PER_SECOND),
+                    "--seconds",
+                    str(LOAD_RUN_S),
+                    "--warm-up",
+                    "0",
+                    "--json",
+                ],
+                capture_output=True,
+                text=True,
+            )
             if result.returncode != 0:
                 self.error = f"an order was lost or charged incorrectly: {result.stdout}{result.stderr}"
             else:
@@ -182,8 +199,10 @@ def upgrade(platform):
     platform.kill(2, "this")
     expected_error = f"reads formats up to {old}, and its cluster writes {old + 1}: install version "
     log = platform.state / "logs"
-    wait_for(lambda: any(expected_error in file.read_text(errors="replace") for file in log.glob("executor-2*")),
-             f"member 2 did not log '{expected_error}…'")
+    wait_for(
+        lambda: any(expected_error in file.read_text(errors="replace") for file in log.glob("executor-2*")),
+        f"member 2 did not log '{expected_error}…'",
+    )
     expect(platform.row(2).get("role") != "leader", "the downgraded member became leader")
     platform.install("next")
     if platform.row(2).get("role") != "unreachable":  # still running, but not participating

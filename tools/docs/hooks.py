@@ -1,4 +1,5 @@
 """MkDocs hooks that let the same Markdown files work in the repository and on the site."""
+
 import logging
 import os
 import pathlib
@@ -20,8 +21,12 @@ OUTSIDE = {
 }
 MOVED = {source: DOCS / name for name, source in OUTSIDE.items()}
 # Code is matched first, because a C++ lambda looks like a link.
-CODE_OR_LINK = re.compile(r"```.*?```|`[^`]*`|\[(?P<text>[^\[\]]+)\]\((?P<path>[^:#)\s]+)(?P<anchor>#[^)]*)?\)", re.DOTALL)
-CODE_OR_LIST_ITEM = re.compile(r"^```(?s:.*?)^```|^(?P<first>(?P<marker>-|\d\.) .*\n)(?P<rest>(?: +.*\n|\n)*)", re.MULTILINE)
+CODE_OR_LINK = re.compile(
+    r"```.*?```|`[^`]*`|\[(?P<text>[^\[\]]+)\]\((?P<path>[^:#)\s]+)(?P<anchor>#[^)]*)?\)", re.DOTALL
+)
+CODE_OR_LIST_ITEM = re.compile(
+    r"^```(?s:.*?)^```|^(?P<first>(?P<marker>-|\d\.) .*\n)(?P<rest>(?: +.*\n|\n)*)", re.MULTILINE
+)
 
 
 def indent_list_item(item):

@@ -5,6 +5,7 @@ Needs Debian 12's python3-fonttools, python3-brotli, fonts-inter-variable, fonts
 and fonts-bebas-neue. Each face is split into subsets. A browser always fetches the first, and the
 others only for a page that uses one of their characters (unicode-range).
 """
+
 import pathlib
 
 from fontTools import subset
@@ -44,14 +45,34 @@ def with_lining_figures(font):
 
 # Family, weights, file, preparation function, and subsets (name, code points, features).
 FACES = [
-    ("Inter", "400 800", "truetype/inter-vf/Inter-roman.var.ttf", limit_weights,
-     [("inter", WESTERN, "kern tnum"), ("inter-central", CENTRAL, ""), ("inter-world", VIETNAMESE, "")]),
-    ("Vollkorn", "400", "truetype/vollkorn/Vollkorn-Regular.ttf", with_lining_figures,
-     [("vollkorn", WESTERN, "kern"), ("vollkorn-central", CENTRAL, ""), ("vollkorn-world", WORLD, "")]),
-    ("Arapey Black", "400", "opentype/arapey/Arapey-Black-Display.otf", None,
-     [("arapey", WESTERN, "kern"), ("arapey-central", CENTRAL, ""), ("arapey-world", VIETNAMESE, "")]),
-    ("Bebas Neue", "400", "opentype/bebas-neue/BebasNeue-Bold.otf", None,
-     [("bebas", CAPITALS, "kern"), ("bebas-central", CENTRAL, ""), ("bebas-world", WORLD, "")]),
+    (
+        "Inter",
+        "400 800",
+        "truetype/inter-vf/Inter-roman.var.ttf",
+        limit_weights,
+        [("inter", WESTERN, "kern tnum"), ("inter-central", CENTRAL, ""), ("inter-world", VIETNAMESE, "")],
+    ),
+    (
+        "Vollkorn",
+        "400",
+        "truetype/vollkorn/Vollkorn-Regular.ttf",
+        with_lining_figures,
+        [("vollkorn", WESTERN, "kern"), ("vollkorn-central", CENTRAL, ""), ("vollkorn-world", WORLD, "")],
+    ),
+    (
+        "Arapey Black",
+        "400",
+        "opentype/arapey/Arapey-Black-Display.otf",
+        None,
+        [("arapey", WESTERN, "kern"), ("arapey-central", CENTRAL, ""), ("arapey-world", VIETNAMESE, "")],
+    ),
+    (
+        "Bebas Neue",
+        "400",
+        "opentype/bebas-neue/BebasNeue-Bold.otf",
+        None,
+        [("bebas", CAPITALS, "kern"), ("bebas-central", CENTRAL, ""), ("bebas-world", WORLD, "")],
+    ),
 ]
 
 
@@ -75,8 +96,10 @@ def main():
         for index, (name, code_points, features) in enumerate(parts):
             write_subset(str(prepared), code_points, features, str(out / f"{name}.woff2"))
             ranges = "unicode-range: " + ", ".join("U+" + each for each in code_points.split()) + "; "
-            rules.append(f'@font-face {{ font-family: "{family}"; font-weight: {weight}; font-display: swap; '
-                         f'{ranges if index else ""}src: url(./{name}.woff2) format("woff2"); }}')
+            rules.append(
+                f'@font-face {{ font-family: "{family}"; font-weight: {weight}; font-display: swap; '
+                f'{ranges if index else ""}src: url(./{name}.woff2) format("woff2"); }}'
+            )
         prepared.unlink()
     (out / "fonts.css").write_text("\n".join(rules) + "\n")
 

@@ -10,6 +10,7 @@ google-i18n-address 3.1.1 (data only; BSD-3-Clause). The server's rules have the
 
 The server's rules define which fields are required; make_tables.js adds that at each build.
 """
+
 import json
 import pathlib
 import re

@@ -4,6 +4,7 @@
 usage: mutate.py SOURCE_ROOT [FOLDER]
 Without FOLDER, only checks that each mutant's text occurs exactly once in its file.
 """
+
 import json
 import pathlib
 import re
@@ -26,8 +27,10 @@ def find_span(text, source, bug):
     """Returns the span of the only occurrence of text in source, ignoring line breaks and indentation."""
     found = list(re.finditer(r"\s+".join(map(re.escape, text.split())), source))
     if len(found) != 1:
-        sys.exit(f"tests/sim/mutants/{bug['table']}: the text that \"{bug['name']}\" replaces occurs in {bug['file']} "
-                 f"{len(found)} times instead of once: {text.strip()!r}")
+        sys.exit(
+            f'tests/sim/mutants/{bug["table"]}: the text that "{bug["name"]}" replaces occurs in {bug["file"]} '
+            f"{len(found)} times instead of once: {text.strip()!r}"
+        )
     return found[0].span()
 
 
@@ -55,12 +58,17 @@ def mutate(source, spans):
 
 def cases_source(bugs):
     """Returns the C++ source that defines mutant_cases()."""
-    rows = "".join("    {%s},\n" % ", ".join(json.dumps(bug.get(key, ""), ensure_ascii=False)
-                                            for key in ("name", "seen", "rare", "table")) for bug in bugs)
-    return ('#include "tests/sim/mutants/mutants.h"\n\nnamespace bookstore::sim {\n\n'
-            "std::span<const MutantCase> mutant_cases() {\n"
-            f"  static constexpr MutantCase kCases[] = {{\n{rows}  }};\n  return kCases;\n}}\n\n"
-            "}  // namespace bookstore::sim\n")
+    rows = "".join(
+        "    {%s},\n"
+        % ", ".join(json.dumps(bug.get(key, ""), ensure_ascii=False) for key in ("name", "seen", "rare", "table"))
+        for bug in bugs
+    )
+    return (
+        '#include "tests/sim/mutants/mutants.h"\n\nnamespace bookstore::sim {\n\n'
+        "std::span<const MutantCase> mutant_cases() {\n"
+        f"  static constexpr MutantCase kCases[] = {{\n{rows}  }};\n  return kCases;\n}}\n\n"
+        "}  // namespace bookstore::sim\n"
+    )
 
 
 def main(root, folder=None):

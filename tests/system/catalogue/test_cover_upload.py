@@ -1,4 +1,5 @@
 """A cover upload is atomic."""
+
 from conftest import ROOT
 from interrupted_write import crash_after_write
 from security.shop_client import admin_token, request, sql
@@ -10,8 +11,14 @@ STORED = """SELECT length(bytes), protected_fields, book.revision
 
 def test_upload_that_crashes_changes_nothing_and_can_be_repeated(shop):
     def upload():
-        return request(shop, "POST", "/admin/v1/books/bk_0001/cover", IMAGE,
-                       {"Content-Type": "application/octet-stream"}, admin_token(shop))
+        return request(
+            shop,
+            "POST",
+            "/admin/v1/books/bk_0001/cover",
+            IMAGE,
+            {"Content-Type": "application/octet-stream"},
+            admin_token(shop),
+        )
 
     before = sql(shop, STORED)
     crash_after_write(shop, "catalogue.cover", upload)

@@ -1,4 +1,5 @@
 """The commands `import` and `export` on a running shop."""
+
 import concurrent.futures
 import json
 import os
@@ -13,8 +14,9 @@ from recovery_shop import BOOK, checkout_request, http, wait_for
 
 
 def run(shop, *arguments, **options):
-    return subprocess.run([*bookstore_command(), *map(str, arguments), "--state", shop.state], capture_output=True,
-                          **options)
+    return subprocess.run(
+        [*bookstore_command(), *map(str, arguments), "--state", shop.state], capture_output=True, **options
+    )
 
 
 def book(shop, book_id):
@@ -28,8 +30,11 @@ def stock_up(shop, copies):
 
 def buy(shop):
     buyer = uuid.uuid4().hex
-    status, body = http(f"{shop.url}/v1/checkout", checkout_request(buyer),
-                        {"Content-Type": "application/json", "Idempotency-Key": buyer})
+    status, body = http(
+        f"{shop.url}/v1/checkout",
+        checkout_request(buyer),
+        {"Content-Type": "application/json", "Idempotency-Key": buyer},
+    )
     assert status == 202, body
     order = json.loads(body)
     url, headers = f"{shop.url}/v1/orders/{order['id']}", {"Authorization": f"Bearer {order['customer_token']}"}
@@ -41,8 +46,9 @@ def test_unknown_columns_are_listed_and_can_be_mapped(shop, tmp_path):
     file.write_text("Alpha;Beta;Gamma\ntill-1;Rope Work;4,50\n")
     unmapped = run(shop, "import", file, text=True)
     assert unmapped.returncode == 1 and "Rope Work" in unmapped.stdout and "--map" in unmapped.stdout
-    report = shop.json("import", file, "--currency", "EUR", "--map", "Alpha=id", "--map", "Beta=title",
-                       "--map", "Gamma=price")
+    report = shop.json(
+        "import", file, "--currency", "EUR", "--map", "Alpha=id", "--map", "Beta=title", "--map", "Gamma=price"
+    )
     assert report["inserted"] == 1
     assert book(shop, "till-1")["price"] == {"currency": "EUR", "minor": 450}
 
@@ -78,8 +84,18 @@ def test_large_feed_imports_in_200_mb_while_the_shop_sells(shop, tmp_path):
     file = tmp_path / "feed.xml"
     onix_feed.write_feed(file, products, damaged=[damaged])
     # Without --model, the suggestions service computes the vectors afterwards.
-    command = [ROOT / "build/release/bin/bookstore", "import", file, "--currency", "EUR", "--country", "DE", "--json",
-               "--state", shop.state]
+    command = [
+        ROOT / "build/release/bin/bookstore",
+        "import",
+        file,
+        "--currency",
+        "EUR",
+        "--country",
+        "DE",
+        "--json",
+        "--state",
+        shop.state,
+    ]
     with open(tmp_path / "report.json", "w") as output, concurrent.futures.ThreadPoolExecutor() as pool:
         exited = pool.submit(os.wait4, subprocess.Popen(command, stdout=output).pid, 0)
         orders = 0
@@ -89,8 +105,10 @@ def test_large_feed_imports_in_200_mb_while_the_shop_sells(shop, tmp_path):
             orders += 1
     file.unlink()
     _, status, usage = exited.result()
-    print(f"peak memory {usage.ru_maxrss * 1024 / 1e6:.0f} MB, CPU {usage.ru_utime + usage.ru_stime:.0f} s, "
-          f"{orders} orders completed")
+    print(
+        f"peak memory {usage.ru_maxrss * 1024 / 1e6:.0f} MB, CPU {usage.ru_utime + usage.ru_stime:.0f} s, "
+        f"{orders} orders completed"
+    )
     report = json.loads((tmp_path / "report.json").read_text())
     assert usage.ru_maxrss * 1024 <= 200e6
     assert orders > 0 and os.waitstatus_to_exitcode(status) == 1

@@ -1,4 +1,5 @@
 """Series and scanned codes through the HTTP API, where the semantic results are fused with the keyword results."""
+
 import json
 import urllib.parse
 import urllib.request
@@ -23,6 +24,7 @@ def search(shop, tmp_path_factory):
         parameters = urllib.parse.urlencode({"q": query, "mode": mode})
         with urllib.request.urlopen(f"http://localhost:{shop.port}/v1/books?{parameters}", timeout=60) as response:
             return [book["id"] for book in json.load(response)["items"]]
+
     return ids
 
 

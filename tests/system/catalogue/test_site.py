@@ -1,4 +1,5 @@
 """Tests a named shop below a sub-path behind nginx, and the sitemap of a large catalogue."""
+
 import json
 import re
 import subprocess
@@ -28,7 +29,9 @@ def shop():
 @pytest.fixture(scope="module")
 def proxy(shop):
     """nginx with the lines that docs/deployment.md gives for a sub-path."""
-    rows = re.findall(r"^\| `(location .*)` \| `(.*)` \|$", (ROOT / "docs" / "deployment.md").read_text().replace("\\|", "|"), re.M)
+    rows = re.findall(
+        r"^\| `(location .*)` \| `(.*)` \|$", (ROOT / "docs" / "deployment.md").read_text().replace("\\|", "|"), re.M
+    )
     assert len(rows) == 2
     with running_proxy(shop, dict(rows)) as proxy:
         yield proxy
@@ -42,17 +45,40 @@ def test_redirects_and_api_document_include_the_sub_path(proxy):
 
 
 def test_commands_and_large_imports_reach_the_admin_api_below_the_sub_path(shop, proxy):
-    subprocess.run([*bookstore_command(), "orders", "list", "all", "--url", f"https://localhost:{proxy.port}/shop",
-                    "--token-file", shop.state / "admin.token", "--ca-file", proxy.certificate], check=True)
+    subprocess.run(
+        [
+            *bookstore_command(),
+            "orders",
+            "list",
+            "all",
+            "--url",
+            f"https://localhost:{proxy.port}/shop",
+            "--token-file",
+            shop.state / "admin.token",
+            "--ca-file",
+            proxy.certificate,
+        ],
+        check=True,
+    )
     rows = "".join(f"big_{n},{'Long title ' * 10},5.00,EUR\n" for n in range(1000))
-    response = proxy.send("POST", "/shop/admin/v1/catalogue/import?dry_run=true", "id,title,price,currency\n" + rows,
-                          {"Authorization": f"Bearer {admin_token(shop)}", "Content-Type": "text/csv"})
+    response = proxy.send(
+        "POST",
+        "/shop/admin/v1/catalogue/import?dry_run=true",
+        "id,title,price,currency\n" + rows,
+        {"Authorization": f"Bearer {admin_token(shop)}", "Content-Type": "text/csv"},
+    )
     assert response.status == 200, response.read()
 
 
 def test_commands_give_the_same_results_through_the_proxy_as_locally(shop, proxy, bookstore, tmp_path):
-    remote = ["--url", f"https://localhost:{proxy.port}/shop", "--token-file", shop.state / "admin.token",
-              "--ca-file", proxy.certificate]
+    remote = [
+        "--url",
+        f"https://localhost:{proxy.port}/shop",
+        "--token-file",
+        shop.state / "admin.token",
+        "--ca-file",
+        proxy.certificate,
+    ]
     file = tmp_path / "books.csv"
     file.write_text("id,title,price,currency\nbk_0001,Renamed,5.00,EUR\nremote_1,A New Book,6.00,EUR\n")
     for command in (["export"], ["import", file, "--check", "--json"], ["fraud", "models"]):
@@ -63,14 +89,19 @@ def test_commands_give_the_same_results_through_the_proxy_as_locally(shop, proxy
 
 @needs_playwright
 def test_shop_and_console_work_in_a_browser_below_the_sub_path(shop, proxy):
-    run_browser_tests(shop, "site.test.js", BOOKSTORE_URL=f"https://localhost:{proxy.port}/shop", BOOKSTORE_SHOP_NAME=NAME)
+    run_browser_tests(
+        shop, "site.test.js", BOOKSTORE_URL=f"https://localhost:{proxy.port}/shop", BOOKSTORE_SHOP_NAME=NAME
+    )
 
 
 def locations(shop, url):
     assert url.startswith(PUBLIC_URL)
     response = request(shop, "GET", url.removeprefix("https://example.com"))
     assert response.status == 200
-    return [each.text for each in ElementTree.fromstring(response.text).iter("{http://www.sitemaps.org/schemas/sitemap/0.9}loc")]
+    return [
+        each.text
+        for each in ElementTree.fromstring(response.text).iter("{http://www.sitemaps.org/schemas/sitemap/0.9}loc")
+    ]
 
 
 def test_robots_file_leads_to_every_book_of_a_large_catalogue(shop, tmp_path):

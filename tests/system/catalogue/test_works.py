@@ -1,4 +1,5 @@
 """Works, unfinished queries, phrases, highlights and suggestions for a cart, through the HTTP API."""
+
 import sys
 import urllib.parse
 
@@ -33,6 +34,7 @@ def get(shop, tmp_path_factory):
         response = request(shop, "GET", f"/v1{path}?{urllib.parse.urlencode(parameters)}")
         assert response.status == 200, response.text
         return response.json
+
     return body
 
 
@@ -43,20 +45,37 @@ def ids(books):
 def test_work_has_one_entry_with_its_available_offers(get):
     page = get(q="the salt meadow", group="work")
     assert ids(page["items"]) == ["paper", "reverse"] and page["matches"] == 2
-    assert page["items"][0]["work"] == {"offers": 5, "new": {"count": 2, "from": {"currency": "EUR", "minor": 1200}},
-                                        "used": {"count": 2, "from": {"currency": "EUR", "minor": 800}}}
+    assert page["items"][0]["work"] == {
+        "offers": 5,
+        "new": {"count": 2, "from": {"currency": "EUR", "minor": 1200}},
+        "used": {"count": 2, "from": {"currency": "EUR", "minor": 800}},
+    }
     assert ids(get("/books/hard")["other_offers"]) == ["copy1", "copy2", "paper", "german", "sold"]
 
 
-@pytest.mark.parametrize("query, first", [("9780306406157", "hard"), ("unbought winters", "supplier"), ("salzwiese", "german"),
-                                          ("the things we ca", "best"), ("things we can", "best"), ("falk qu", "third")])
+@pytest.mark.parametrize(
+    "query, first",
+    [
+        ("9780306406157", "hard"),
+        ("unbought winters", "supplier"),
+        ("salzwiese", "german"),
+        ("the things we ca", "best"),
+        ("things we can", "best"),
+        ("falk qu", "third"),
+    ],
+)
 def test_grouped_search_finds(get, query, first):
     assert ids(get(q=query, group="work")["items"])[0] == first
 
 
-@pytest.mark.parametrize("sort, expected", [("title", "reverse third paper embargo best supplier"),
-                                            ("-price", "third paper best reverse embargo supplier"),
-                                            ("featured", "paper third best reverse embargo supplier")])
+@pytest.mark.parametrize(
+    "sort, expected",
+    [
+        ("title", "reverse third paper embargo best supplier"),
+        ("-price", "third paper best reverse embargo supplier"),
+        ("featured", "paper third best reverse embargo supplier"),
+    ],
+)
 def test_pages_of_grouped_list_have_each_work_once(get, sort, expected):
     parameters = {"author": "Ida Falk", "group": "work", "sort": sort, "limit": 2}
     pages = [get(**parameters)]
@@ -71,8 +90,10 @@ def test_filter_selects_offer_of_work(get):
     assert ids(get(author="Ida Falk", group="work", condition="used")["items"]) == ["copy1"]
 
 
-@pytest.mark.parametrize("query, expected", [('"salt meadow"', ["paper"]), ("falk „meadow salt“", ["reverse"]),
-                                             ('"salt mead"', []), ('"?"', [])])
+@pytest.mark.parametrize(
+    "query, expected",
+    [('"salt meadow"', ["paper"]), ("falk „meadow salt“", ["reverse"]), ('"salt mead"', []), ('"?"', [])],
+)
 def test_phrase_needs_its_words_in_order(get, query, expected):
     assert [book["id"] for book in get(q=query, group="work")["items"]] == expected
 

@@ -1,4 +1,5 @@
 """Checks that apply to the image however it was built. A test file imports them and defines the fixture `image`."""
+
 import json
 import re
 import tarfile
@@ -6,11 +7,23 @@ import tarfile
 import pytest
 from images import VERSION, podman
 
-SERVICES = ["orchestrator", "order_executor", "payment", "inventory", "fraud_detection", "transaction_verification",
-            "suggestions"]
+SERVICES = [
+    "orchestrator",
+    "order_executor",
+    "payment",
+    "inventory",
+    "fraud_detection",
+    "transaction_verification",
+    "suggestions",
+]
 PROGRAMS = {"usr/bin/bookstore", "usr/bin/bookstorectl"} | {f"usr/libexec/bookstore/{name}" for name in SERVICES}
-CONFINED = ["--network=none", "--read-only", "--read-only-tmpfs=false", "--cap-drop=all",
-            "--security-opt=no-new-privileges"]
+CONFINED = [
+    "--network=none",
+    "--read-only",
+    "--read-only-tmpfs=false",
+    "--cap-drop=all",
+    "--security-opt=no-new-privileges",
+]
 
 
 def inspect(image):
@@ -50,14 +63,23 @@ def test_image_runs_as_user_10001_and_has_oci_labels(image):
 
 
 def test_image_has_no_shell_or_other_foreign_program(files):
-    executables = {file.name for file in files if not file.isdir() and file.mode & 0o111
-                   and not re.search(r"\.so(\.|$)", file.name) and (not file.issym() or "bin/" in file.name)}
+    executables = {
+        file.name
+        for file in files
+        if not file.isdir()
+        and file.mode & 0o111
+        and not re.search(r"\.so(\.|$)", file.name)
+        and (not file.issym() or "bin/" in file.name)
+    }
     assert executables == PROGRAMS
 
 
 def test_user_can_write_only_to_mount_points(files):
     writable = {file.name for file in files if not file.issym() and (file.uid != 0 or file.mode & 0o022)}
-    assert {name for name in writable if not name.startswith("var/lib/bookstore-secrets")} == {"tmp", "var/lib/bookstore"}
+    assert {name for name in writable if not name.startswith("var/lib/bookstore-secrets")} == {
+        "tmp",
+        "var/lib/bookstore",
+    }
     assert files.getmember("var/lib/bookstore").uid == 10001
 
 
@@ -76,11 +98,17 @@ def test_packages_have_a_status_record_and_a_licence(files):
     assert {"libc6", "libpq5", "libjemalloc2", "ca-certificates"} <= packages
     assert b"ID=debian" in files.extractfile("etc/os-release").read()
     licences = {f"usr/share/doc/{package}/copyright" for package in packages}
-    licences |= {f"usr/share/doc/bookstore/{name}" for name in ("LICENSE", "THIRD_PARTY.md", "bundled/libcli11-dev/copyright")}
-    licences |= {f"usr/share/bookstore/web/licences/{name}/LICENSE" for name in ("fonts", "react", "react-dom", "scheduler")}
+    licences |= {
+        f"usr/share/doc/bookstore/{name}" for name in ("LICENSE", "THIRD_PARTY.md", "bundled/libcli11-dev/copyright")
+    }
+    licences |= {
+        f"usr/share/bookstore/web/licences/{name}/LICENSE" for name in ("fonts", "react", "react-dom", "scheduler")
+    }
     assert licences <= set(files.getnames())
 
 
 def test_image_has_the_model_the_pages_and_ca_certificates(files):
-    assert {"usr/share/bookstore/model/model.safetensors", "usr/share/bookstore/web/routes.json"} <= set(files.getnames())
+    assert {"usr/share/bookstore/model/model.safetensors", "usr/share/bookstore/web/routes.json"} <= set(
+        files.getnames()
+    )
     assert files.extractfile("etc/ssl/certs/ca-certificates.crt").read().count(b"BEGIN CERTIFICATE") > 100

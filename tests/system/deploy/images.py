@@ -6,6 +6,7 @@ by an installation of build/release. Podman's storage is in .cache/podman, apart
     images.py [FOLDER]          builds both images, and saves them as archives in FOLDER if it is given
     images.py podman ARGUMENT…  runs Podman on that storage
 """
+
 import contextlib
 import fcntl
 import hashlib
@@ -90,11 +91,19 @@ def _make_base_image():
     with tempfile.TemporaryDirectory() as folder:
         archive = f"{folder}/base.tar"
         debian_root.bootstrap(
-            debian_root.host_release(), archive,
+            debian_root.host_release(),
+            archive,
             *(f"--dpkgopt=path-exclude=/usr/share/{name}/*" for name in ("doc", "info", "locale", "man")),
-            "--dpkgopt=path-include=/usr/share/doc/*/copyright")
-        podman("import", "--quiet", "--change", "ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-               archive, BASE_IMAGE)
+            "--dpkgopt=path-include=/usr/share/doc/*/copyright",
+        )
+        podman(
+            "import",
+            "--quiet",
+            "--change",
+            "ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            archive,
+            BASE_IMAGE,
+        )
 
 
 def local_options():
@@ -106,8 +115,18 @@ def local_options():
 
 def build(tag, *options):
     """Builds the Containerfile on the locally made base image, with further options of `podman build`."""
-    podman("build", *local_options(), f"--build-arg=VERSION={VERSION}",
-           "--file", ROOT / "Containerfile", "--tag", tag, *options, ROOT, stdout=sys.stderr)
+    podman(
+        "build",
+        *local_options(),
+        f"--build-arg=VERSION={VERSION}",
+        "--file",
+        ROOT / "Containerfile",
+        "--tag",
+        tag,
+        *options,
+        ROOT,
+        stdout=sys.stderr,
+    )
 
 
 def _build_if_changed(tag, inputs, option):
@@ -144,10 +163,12 @@ def build_images():
     """Builds both images and returns their names. Unchanged layers are reused."""
     images = Images()
     with compile_stage() as stage:
-        _build_if_changed(images.bookstore, [pathlib.Path(stage), ROOT / "deploy" / "image"],
-                          f"--build-context=compile={stage}")
-        _build_if_changed(images.postgres, [ROOT / "deploy" / "postgres", *sorted(ROOT.glob("tools/pgvector.*"))],
-                          "--target=postgres")
+        _build_if_changed(
+            images.bookstore, [pathlib.Path(stage), ROOT / "deploy" / "image"], f"--build-context=compile={stage}"
+        )
+        _build_if_changed(
+            images.postgres, [ROOT / "deploy" / "postgres", *sorted(ROOT.glob("tools/pgvector.*"))], "--target=postgres"
+        )
     return images
 
 

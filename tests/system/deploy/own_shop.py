@@ -2,6 +2,7 @@
 
 The payment service accepts plain HTTP only on loopback, so each double runs in the network namespace of its caller.
 """
+
 import contextlib
 import hmac
 import json
@@ -30,6 +31,7 @@ PAYMENT_METRICS = types.SimpleNamespace(port=8105)
 
 def call(method, path, body=None, headers=None):
     """Repeats a request while the shop is starting."""
+
     def attempt():
         with contextlib.suppress(ConnectionError):
             response = request(ORCHESTRATOR, method, path, body, headers)
@@ -37,6 +39,7 @@ def call(method, path, body=None, headers=None):
                 return response
             assert response.json["retryable"], response.text
             time.sleep(int(response.headers["Retry-After"] or 1))
+
     return wait_for(attempt, f"{method} {path}", TIMEOUT_SECONDS)
 
 
@@ -59,7 +62,9 @@ def buy(email, payment_method):
 
 
 def send_webhook(intent):
-    body = json.dumps({"id": "evt_1", "type": "payment_intent.succeeded", "livemode": False, "data": {"object": intent}})
+    body = json.dumps(
+        {"id": "evt_1", "type": "payment_intent.succeeded", "livemode": False, "data": {"object": intent}}
+    )
     now = int(time.time())
     signature = hmac.new(WEBHOOK_SECRET.encode(), f"{now}.{body}".encode(), "sha256").hexdigest()
     call("POST", "/v1/webhooks/stripe", body, {"Stripe-Signature": f"t={now},v1={signature}"})

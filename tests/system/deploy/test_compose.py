@@ -3,6 +3,7 @@
 Everything runs in a new network namespace, so port 8080 is free and the host's firewall is not changed. The tests of
 one client share a shop and run in order.
 """
+
 import contextlib
 import json
 import os
@@ -38,8 +39,20 @@ def docker_compose():
     if not (folder / "bin" / "docker-compose").exists():
         if not shutil.which("micromamba"):
             pytest.skip("Docker Compose is installed with micromamba, which is missing")
-        subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", folder, "--channel", "conda-forge",
-                        "docker-compose=5.5.1"], check=True)
+        subprocess.run(
+            [
+                "micromamba",
+                "create",
+                "--quiet",
+                "--yes",
+                "--prefix",
+                folder,
+                "--channel",
+                "conda-forge",
+                "docker-compose=5.5.1",
+            ],
+            check=True,
+        )
     return folder / "bin" / "docker-compose"
 
 
@@ -68,15 +81,24 @@ class Shop:
         self.prelude = f'docker() {{ shift; "{client}" "$@"; }}; podman-compose() {{ "{client}" "$@"; }}\n'
         built = images.Images()
         self.environment = {name: value for name, value in images.environment().items() if "BOOKSTORE_" not in name} | {
-            "BOOKSTORE_IMAGE": built.bookstore, "BOOKSTORE_POSTGRES_IMAGE": built.postgres,
-            "DOCKER_HOST": f"unix://{images.RUN}/api.sock"}
+            "BOOKSTORE_IMAGE": built.bookstore,
+            "BOOKSTORE_POSTGRES_IMAGE": built.postgres,
+            "DOCKER_HOST": f"unix://{images.RUN}/api.sock",
+        }
         for name in FILES:
             shutil.copy(ROOT / "deploy" / name, folder)
         shutil.copy(ROOT / "Containerfile", folder.parent)
 
     def _execute(self, script):
-        result = subprocess.run([*self.enter, "bash", "-ec", self.prelude + script], cwd=self.folder, text=True,
-                                env=self.environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, timeout=900)
+        result = subprocess.run(
+            [*self.enter, "bash", "-ec", self.prelude + script],
+            cwd=self.folder,
+            text=True,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            timeout=900,
+        )
         print(f"$ {script}\n{result.stdout[-3000:]}")
         return result
 
@@ -100,13 +122,20 @@ class Shop:
         return podman("exec", containers()["postgres"]["Id"], "psql", "-At", "--command", statement).stdout.split()
 
     def completed_orders(self):
-        return set(re.findall(r"\bord_\w+", self.run("docker compose exec -T operator bookstorectl orders list completed")))
+        return set(
+            re.findall(r"\bord_\w+", self.run("docker compose exec -T operator bookstorectl orders list completed"))
+        )
 
     def limits_are_per_forwarded_address(self):
         """Exhausts the limit for invalid tokens as one client, and returns whether another is unaffected."""
+
         def statuses(address, count):
-            return self.get(f"/admin/v1/breakers?attempt=[1-{count}]", "--output /dev/null --write-out '%{http_code} ' "
-                            f"--header 'Authorization: Bearer invalid' --header 'X-Forwarded-For: {address}'").split()
+            return self.get(
+                f"/admin/v1/breakers?attempt=[1-{count}]",
+                "--output /dev/null --write-out '%{http_code} ' "
+                f"--header 'Authorization: Bearer invalid' --header 'X-Forwarded-For: {address}'",
+            ).split()
+
         assert "429" in statuses("203.0.113.1", 100)
         return "429" not in statuses("203.0.113.2", 20)
 
@@ -130,8 +159,9 @@ def docker_api(shop):
             podman("healthcheck", "run", f"{PROJECT}-postgres-1", check=False, stderr=subprocess.DEVNULL)
 
     (images.RUN / "api.sock").unlink(missing_ok=True)
-    with background([*shop.enter, "podman", "system", "service", "--time=0", shop.environment["DOCKER_HOST"]],
-                    env=shop.environment):
+    with background(
+        [*shop.enter, "podman", "system", "service", "--time=0", shop.environment["DOCKER_HOST"]], env=shop.environment
+    ):
         wait_for("the API socket", (images.RUN / "api.sock").exists)
         threading.Thread(target=check_health, daemon=True).start()
         try:
@@ -151,8 +181,11 @@ def compose(request, built, tmp_path_factory):
     folder = tmp_path_factory.mktemp("compose") / "deploy"
     folder.mkdir()
     with contextlib.ExitStack() as stack:
-        holder = stack.enter_context(background(["unshare", "--net", "sh", "-c", "ip link set lo up; echo; exec sleep inf"],
-                                                stdout=subprocess.PIPE))
+        holder = stack.enter_context(
+            background(
+                ["unshare", "--net", "sh", "-c", "ip link set lo up; echo; exec sleep inf"], stdout=subprocess.PIPE
+            )
+        )
         holder.stdout.readline()
         shop = Shop(folder, holder.pid, client)
         shop.run(ARP_NOTIFY)
@@ -178,16 +211,22 @@ def print_container_logs():
 
 
 def test_file_is_valid_for_docker_compose_and_publishes_the_configured_address():
-    output = subprocess.check_output([docker_compose(), "--file", ROOT / "deploy/compose.yaml", "config", "--format=json"],
-                                     env={"BOOKSTORE_PUBLISH": "192.0.2.7:80"})
+    output = subprocess.check_output(
+        [docker_compose(), "--file", ROOT / "deploy/compose.yaml", "config", "--format=json"],
+        env={"BOOKSTORE_PUBLISH": "192.0.2.7:80"},
+    )
     (port,) = json.loads(output)["services"]["orchestrator"]["ports"]
     assert (port["host_ip"], port["published"], port["target"]) == ("192.0.2.7", "80", 8080)
 
 
 def test_shop_serves_its_pages_and_publishes_only_that_port_on_loopback(compose):
     assert "<!doctype html>" in compose.get("/").lower()
-    published = {(name, binding["HostIp"], binding["HostPort"]) for name, container in containers().items()
-                 for bindings in container["HostConfig"]["PortBindings"].values() for binding in bindings or []}
+    published = {
+        (name, binding["HostIp"], binding["HostPort"])
+        for name, container in containers().items()
+        for bindings in container["HostConfig"]["PortBindings"].values()
+        for binding in bindings or []
+    }
     assert published == {("orchestrator", "127.0.0.1", "8080")}
 
 
@@ -203,9 +242,15 @@ def test_services_are_confined_and_have_only_their_own_secrets_and_database_role
         keys = {file for file in os.listdir(f"{process}/root/run/secrets/bookstore") if file.endswith((".pem", ".key"))}
         extra = {"orchestrator": {"platform.key"}, "fraud": {"fraud.key"}}.get(name, set())
         assert keys == (set() if name == "postgres" else {"ca.pem", f"{name.split('-')[0]}.pem"} | extra)
-    roles = {f"bookstore_{role}" for role in ("orchestrator", "executor", "inventory", "payment", "fraud", "suggestions")}
-    wait_for("each service is connected with its own role", lambda: roles == set(
-        compose.query("SELECT DISTINCT usename FROM pg_stat_activity WHERE client_addr IS NOT NULL")))
+    roles = {
+        f"bookstore_{role}" for role in ("orchestrator", "executor", "inventory", "payment", "fraud", "suggestions")
+    }
+    wait_for(
+        "each service is connected with its own role",
+        lambda: (
+            roles == set(compose.query("SELECT DISTINCT usename FROM pg_stat_activity WHERE client_addr IS NOT NULL"))
+        ),
+    )
 
 
 def test_operator_commands_succeed(compose):
@@ -217,8 +262,10 @@ def test_operator_commands_succeed(compose):
         compose.run(import_books)
         assert compose.query("SELECT title FROM catalogue.book WHERE book_id = 'own-1'") == [title]
     compose.run(token)
-    wait_for("the orchestrator accepts the new token",
-             lambda: "payment" in compose.get("/admin/v1/breakers", '--header "Authorization: Bearer $(cat ada.token)"'))
+    wait_for(
+        "the orchestrator accepts the new token",
+        lambda: "payment" in compose.get("/admin/v1/breakers", '--header "Authorization: Bearer $(cat ada.token)"'),
+    )
 
     compose.run(DUMP)
     with open(compose.folder / "shop.dump") as dump:
@@ -278,12 +325,25 @@ def test_shop_with_own_settings_sells_through_stripe_and_sends_mail(compose):
     for name in "secret.key", "webhook.secret", "smtp.password":
         shutil.chown(folder / name, 10001)
         (folder / name).chmod(0o400)
-    (folder / "doubles.yaml").write_text(json.dumps({"services": {
-        "payment": {"environment": {"BOOKSTORE_STRIPE_API_URL": own_shop.STRIPE_URL}},
-        "orchestrator": {"environment": {"BOOKSTORE_SMTP_CA_FILE": "/etc/bookstore/shop/mail.pem"}}}}))
-    variables = {"SETTINGS_FOLDER": shop.settings, "PUBLIC_URL": own_shop.PUBLIC_URL, "STRIPE_FOLDER": folder,
-                 "STRIPE_PUBLISHABLE_KEY": own_shop.PUBLISHABLE_KEY, "SMTP_URL": shop.smtp_url, "SMTP_USER": "shop",
-                 "SMTP_PASSWORD_FILE": folder / "smtp.password"}
+    (folder / "doubles.yaml").write_text(
+        json.dumps(
+            {
+                "services": {
+                    "payment": {"environment": {"BOOKSTORE_STRIPE_API_URL": own_shop.STRIPE_URL}},
+                    "orchestrator": {"environment": {"BOOKSTORE_SMTP_CA_FILE": "/etc/bookstore/shop/mail.pem"}},
+                }
+            }
+        )
+    )
+    variables = {
+        "SETTINGS_FOLDER": shop.settings,
+        "PUBLIC_URL": own_shop.PUBLIC_URL,
+        "STRIPE_FOLDER": folder,
+        "STRIPE_PUBLISHABLE_KEY": own_shop.PUBLISHABLE_KEY,
+        "SMTP_URL": shop.smtp_url,
+        "SMTP_USER": "shop",
+        "SMTP_PASSWORD_FILE": folder / "smtp.password",
+    }
     (folder / ".env").write_text("".join(f"BOOKSTORE_{name}={value}\n" for name, value in variables.items()))
     compose.run(DOWN)  # Otherwise a client may remove PostgreSQL and its DNS name while the services still run.
     compose.environment["COMPOSE_FILE"] = ":".join([*FILES, "doubles.yaml"])

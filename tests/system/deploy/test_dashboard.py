@@ -1,4 +1,5 @@
 """Runs the queries of the Grafana dashboard against Prometheus, and the command of the sizing guide."""
+
 import contextlib
 import json
 import math
@@ -17,11 +18,27 @@ from conftest import ROOT
 
 DASHBOARD = json.loads((ROOT / "deploy" / "grafana" / "bookstore.json").read_text())
 QUERIES = [(panel["title"], target["expr"]) for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
-PROGRAMS = {"orchestrator", "transaction_verification", "fraud_detection", "suggestions", "inventory", "payment",
-            "order_executor"}
+PROGRAMS = {
+    "orchestrator",
+    "transaction_verification",
+    "fraud_detection",
+    "suggestions",
+    "inventory",
+    "payment",
+    "order_executor",
+}
 # The ports of the static example, which are the defaults.
-DEFAULT_PORTS = {"9080": "orchestrator", "8101": "verification", "8102": "fraud", "8103": "suggestions",
-                 "8104": "inventory", "8105": "payment", "8201": "executor", "8202": "executor-2", "8203": "executor-3"}
+DEFAULT_PORTS = {
+    "9080": "orchestrator",
+    "8101": "verification",
+    "8102": "fraud",
+    "8103": "suggestions",
+    "8104": "inventory",
+    "8105": "payment",
+    "8201": "executor",
+    "8202": "executor-2",
+    "8203": "executor-3",
+}
 
 
 def code_blocks(page, language):
@@ -44,16 +61,23 @@ def static_jobs(addresses):
 
 def kubernetes_jobs(addresses):
     """Returns the documented configuration for Kubernetes, with the labels that discovery would provide."""
-    job_names = {address: job["job_name"] for job in static_jobs(addresses)
-                 for address in job["static_configs"][0]["targets"]}
+    job_names = {
+        address: job["job_name"] for job in static_jobs(addresses) for address in job["static_configs"][0]["targets"]
+    }
     (job,) = documented_jobs("deploy/observability.md")
     del job["kubernetes_sd_configs"]
-    job["static_configs"] = [{"targets": [address], "labels": {
-        "__meta_kubernetes_namespace": "shop",
-        "__meta_kubernetes_pod_name": f"pod-{name}",
-        "__meta_kubernetes_pod_container_port_name": "metrics",
-        "__meta_kubernetes_pod_label_prometheus_job": job_names[address],
-    }} for name, address in addresses.items()]
+    job["static_configs"] = [
+        {
+            "targets": [address],
+            "labels": {
+                "__meta_kubernetes_namespace": "shop",
+                "__meta_kubernetes_pod_name": f"pod-{name}",
+                "__meta_kubernetes_pod_container_port_name": "metrics",
+                "__meta_kubernetes_pod_label_prometheus_job": job_names[address],
+            },
+        }
+        for name, address in addresses.items()
+    ]
     return [job]
 
 
@@ -72,11 +96,20 @@ class Prometheus:
         self.started = time.time()
         self.address = self._free_address()
         other = {"job_name": "prometheus", "static_configs": [{"targets": [self.address]}]}
-        (folder / "config.yml").write_text(yaml.safe_dump({"global": {"scrape_interval": "1s"},
-                                                           "scrape_configs": [*jobs, other]}))
-        server = subprocess.Popen([ROOT / "tools" / "promtool.sh", "--server", "--config.file=config.yml",
-                                   "--storage.tsdb.path=data", "--log.level=warn",
-                                   f"--web.listen-address={self.address}"], cwd=folder)
+        (folder / "config.yml").write_text(
+            yaml.safe_dump({"global": {"scrape_interval": "1s"}, "scrape_configs": [*jobs, other]})
+        )
+        server = subprocess.Popen(
+            [
+                ROOT / "tools" / "promtool.sh",
+                "--server",
+                "--config.file=config.yml",
+                "--storage.tsdb.path=data",
+                "--log.level=warn",
+                f"--web.listen-address={self.address}",
+            ],
+            cwd=folder,
+        )
         cleanup.callback(server.wait)
         cleanup.callback(server.kill)
         wait_for("Prometheus", lambda: self._is_ready(server))
@@ -101,10 +134,12 @@ class Prometheus:
 
     def series(self, query, **variables):
         """Returns the labels of the series of a dashboard query that have had a finite value."""
-        result = self.get("query_range", query=interpolate(query, **variables), start=self.started, end=time.time(),
-                          step=1)["result"]
-        return [series["metric"] for series in result
-                if any(math.isfinite(float(value)) for _, value in series["values"])]
+        result = self.get(
+            "query_range", query=interpolate(query, **variables), start=self.started, end=time.time(), step=1
+        )["result"]
+        return [
+            series["metric"] for series in result if any(math.isfinite(float(value)) for _, value in series["values"])
+        ]
 
 
 def interpolate(query, **variables):
@@ -121,15 +156,21 @@ def servers(shop, tmp_path_factory):
     addresses = {name: service["metrics"] for name, service in endpoints["services"].items()}
     (addresses["orchestrator"],) = endpoints["orchestrator_metrics"]
     with contextlib.ExitStack() as cleanup:
-        servers = {name: Prometheus(tmp_path_factory.mktemp(name), jobs(addresses), cleanup)
-                   for name, jobs in (("static", static_jobs), ("kubernetes", kubernetes_jobs))}
+        servers = {
+            name: Prometheus(tmp_path_factory.mktemp(name), jobs(addresses), cleanup)
+            for name, jobs in (("static", static_jobs), ("kubernetes", kubernetes_jobs))
+        }
         for server in servers.values():
             wait_for("all targets", lambda: server.value("sum(up)") == len(addresses) + 1)
         report = shop.json("bench", "checkout", "--rate", 20, "--seconds", 5, "--warm-up", 0)
         completed = report["outcomes"]["completed"]
         for server in servers.values():
-            wait_for(f"{completed} completed orders", lambda: completed <= (
-                server.value('sum(bookstore_executor_orders_finished_total{state="completed"})') or 0))
+            wait_for(
+                f"{completed} completed orders",
+                lambda: (
+                    completed <= (server.value('sum(bookstore_executor_orders_finished_total{state="completed"})') or 0)
+                ),
+            )
         yield servers
 
 
@@ -143,8 +184,14 @@ def test_sizing_command_reports_every_figure_of_the_guide():
     (command,) = code_blocks("deploy/sizing.md", "sh")
     report = subprocess.check_output(["bash", "-ec", command], cwd=ROOT, text=True)
     print(report)
-    for row in ("orchestrator", "postgres", "bookstore_payment", "PostgreSQL WAL, kB", "database growth, kB",
-                "executor WAL of all members, kB"):
+    for row in (
+        "orchestrator",
+        "postgres",
+        "bookstore_payment",
+        "PostgreSQL WAL, kB",
+        "database growth, kB",
+        "executor WAL of all members, kB",
+    ):
         assert float(re.search(rf"^\s*{row} +([\d.]+)", report, re.MULTILINE)[1]) > 0, row
 
 

@@ -2,6 +2,7 @@
 
 The tests share one machine and run in order. It has no network: its packages are downloaded before it boots.
 """
+
 import os
 import pathlib
 import re
@@ -25,7 +26,8 @@ OPERATOR = ". /etc/bookstore/operator.sh; "
 EXPOSURE_MAX = 15
 
 BUILD, INSTALL, START, BUY, INSPECT, CONFIGURE, BACK_UP, RESTORE, PURGE = re.findall(
-    r"^```sh\n(.*?)^```", (ROOT / "docs/deploy/debian.md").read_text(), re.DOTALL | re.MULTILINE)
+    r"^```sh\n(.*?)^```", (ROOT / "docs/deploy/debian.md").read_text(), re.DOTALL | re.MULTILINE
+)
 
 
 def output(*command):
@@ -58,18 +60,37 @@ class Machine:
     def __init__(self, folder):
         self.folder, self.root, self.process, self.init = folder, folder / "root", None, None
         subprocess.run(["cp", "-a", "--reflink=auto", clean_root(), self.root], check=True)
-        self.nspawn = ["systemd-nspawn", "--quiet", "--register=no", "--keep-unit", "--link-journal=no",
-                       f"--directory={self.root}", f"--machine={folder.name.replace('_', '0')}",
-                       f"--bind={CACHE}/archives:/var/cache/apt/archives",
-                       f"--bind-ro={folder}/packages:/srv/packages"]
+        self.nspawn = [
+            "systemd-nspawn",
+            "--quiet",
+            "--register=no",
+            "--keep-unit",
+            "--link-journal=no",
+            f"--directory={self.root}",
+            f"--machine={folder.name.replace('_', '0')}",
+            f"--bind={CACHE}/archives:/var/cache/apt/archives",
+            f"--bind-ro={folder}/packages:/srv/packages",
+        ]
 
     def download_dependencies(self):
-        subprocess.run([*self.nspawn, "--pipe", "--chdir=/srv", "sh", "-ec",
-                        f"apt-get update -qq; {INSTALL.strip()} pgbackrest -qq --download-only"], check=True)
+        subprocess.run(
+            [
+                *self.nspawn,
+                "--pipe",
+                "--chdir=/srv",
+                "sh",
+                "-ec",
+                f"apt-get update -qq; {INSTALL.strip()} pgbackrest -qq --download-only",
+            ],
+            check=True,
+        )
 
     def boot(self):
-        self.process = subprocess.Popen([*self.nspawn, "--boot", "--private-network", "--console=passive"],
-                                        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+        self.process = subprocess.Popen(
+            [*self.nspawn, "--boot", "--private-network", "--console=passive"],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+        )
         wait_for(self._has_booted, "the boot")
 
     def _has_booted(self):
@@ -91,9 +112,15 @@ class Machine:
     def run(self, script, check=True):
         """Runs a shell script as root in the machine and returns its output."""
         environment = {"PATH": "/usr/sbin:/usr/bin", "DEBIAN_FRONTEND": "noninteractive", "LANG": "C.UTF-8"}
-        result = subprocess.run(["nsenter", "--all", "--target", self.init, "bash", "-ec", f"cd /srv\n{script}"],
-                                env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                stderr=subprocess.STDOUT, text=True, timeout=900)
+        result = subprocess.run(
+            ["nsenter", "--all", "--target", self.init, "bash", "-ec", f"cd /srv\n{script}"],
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=900,
+        )
         if check and result.returncode != 0:
             journal = self.run("journalctl --no-pager --lines 80 --unit '*bookstore*'", check=False)
             pytest.fail(f"{script}\n{result.stdout}\n{journal}", pytrace=False)
@@ -104,8 +131,20 @@ class Machine:
 
     def get(self, port, path):
         """Returns the response to an HTTP request, with its header. The machine has no HTTP client."""
-        return output("nsenter", "--net", "--target", self.init, "curl", "--silent", "--include", "--noproxy", "*",
-                      "--max-time", "60", f"http://127.0.0.1:{port}{path}")
+        return output(
+            "nsenter",
+            "--net",
+            "--target",
+            self.init,
+            "curl",
+            "--silent",
+            "--include",
+            "--noproxy",
+            "*",
+            "--max-time",
+            "60",
+            f"http://127.0.0.1:{port}{path}",
+        )
 
     def status(self, port, path):
         return int(self.get(port, path).split()[1])
@@ -117,8 +156,10 @@ class Machine:
 
     def fingerprint(self):
         """Returns the shop's identity: its keys and passwords, and the ids of its orders."""
-        return self.run(f"(cd {SECRETS}; sha256sum ca.key */*.key */*.token */*.password); "
-                        "runuser -u postgres -- psql -At bookstore -c 'SELECT order_id FROM orders.orders ORDER BY 1'")
+        return self.run(
+            f"(cd {SECRETS}; sha256sum ca.key */*.key */*.token */*.password); "
+            "runuser -u postgres -- psql -At bookstore -c 'SELECT order_id FROM orders.orders ORDER BY 1'"
+        )
 
 
 @pytest.fixture(scope="module")
@@ -129,8 +170,12 @@ def machine():
     (folder / "bookstore").symlink_to(ROOT / "bookstore")
     booted = None
     try:
-        subprocess.run(["bash", "-ec", f"{BUILD.strip()} --preset release"], cwd=folder, check=True,
-                       env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "none"})
+        subprocess.run(
+            ["bash", "-ec", f"{BUILD.strip()} --preset release"],
+            cwd=folder,
+            check=True,
+            env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "none"},
+        )
         booted = Machine(folder)
         booted.download_dependencies()
         booted.boot()
@@ -145,8 +190,10 @@ def test_installation_starts_nothing_and_gives_each_user_only_its_own_secrets(ma
     machine.run(INSTALL)
     assert set(machine.show("ActiveState")) == {"inactive"}
     for user, folder in [*zip(ROLES, ROLES), ("migrate", "database")]:
-        readable = machine.run(f"for file in $(find {SECRETS} -type f ! -name ca.pem); do "
-                               f"if runuser -u bookstore-{user} -- test -r $file; then echo $file; fi; done")
+        readable = machine.run(
+            f"for file in $(find {SECRETS} -type f ! -name ca.pem); do "
+            f"if runuser -u bookstore-{user} -- test -r $file; then echo $file; fi; done"
+        )
         own = machine.run(f"find {SECRETS}/{folder} -type f ! -name ca.pem")
         assert own and sorted(readable.split()) == sorted(own.split())
 
@@ -174,7 +221,9 @@ def test_guide_sells_a_book_with_sandboxed_services(machine):
     assert machine.show("NRestarts") == ["0"] * len(UNITS)
     for role, pid in zip(ROLES, machine.show("MainPID")):
         assert machine.run(f"stat -c %U /proc/{pid}").strip() == f"bookstore-{role}"
-        assert re.search(r"CapEff:\s0{16}\n.*NoNewPrivs:\s1\nSeccomp:\s2", machine.run(f"cat /proc/{pid}/status"), re.DOTALL)
+        assert re.search(
+            r"CapEff:\s0{16}\n.*NoNewPrivs:\s1\nSeccomp:\s2", machine.run(f"cat /proc/{pid}/status"), re.DOTALL
+        )
     assert re.search(r" /proc/sys proc ro,", machine.run("cat /proc/mounts")), "the host's settings must be protected"
     assert [machine.status(8080, path) for path in ("/", "/console")] == [200, 200]
     machine.run("dpkg --install packages/bookstore-dbgsym_*.deb; dpkg --purge bookstore-dbgsym")
@@ -197,10 +246,14 @@ def test_secrets_in_the_layout_of_a_kubernetes_volume_are_reloaded_after_a_swap(
         cp -r {source} /run/volume/{version}; chown -R root:bookstore-{role} /run/volume/{version}
         chmod 440 /run/volume/{version}/*; chmod 750 /run/volume/{version}
         ln -s {version} /run/volume/next; mv -T /run/volume/next /run/volume/{role}"""
-    variables = {"orchestrator": "ADMIN_TOKEN_FILE=/run/volume/orchestrator/admin.token",
-                 "payment": "TLS_CERTIFICATE=/run/volume/payment/payment.pem"}
-    machine.run(f"mkdir -m 755 /run/volume; cp -a /etc/bookstore /run/original; cp -r {SECRETS} /run/new; cd /run/new\n"
-                "rm */admin.token; bookstore secrets --renew .")
+    variables = {
+        "orchestrator": "ADMIN_TOKEN_FILE=/run/volume/orchestrator/admin.token",
+        "payment": "TLS_CERTIFICATE=/run/volume/payment/payment.pem",
+    }
+    machine.run(
+        f"mkdir -m 755 /run/volume; cp -a /etc/bookstore /run/original; cp -r {SECRETS} /run/new; cd /run/new\n"
+        "rm */admin.token; bookstore secrets --renew ."
+    )
     for role, variable in variables.items():
         machine.run(publish.format(source=f"{SECRETS}/{role}", role=role, version=f"{role}.1"))
         machine.run(f"echo BOOKSTORE_{variable} >>/etc/bookstore/{role}.env; systemctl restart bookstore-{role}")
@@ -209,15 +262,21 @@ def test_secrets_in_the_layout_of_a_kubernetes_volume_are_reloaded_after_a_swap(
         machine.run(publish.format(source=f"/run/new/{role}", role=role, version=f"{role}.2"))
 
     certificate = machine.run("openssl x509 -in /run/new/payment/payment.pem")
-    wait_for(lambda: certificate in machine.run("openssl s_client -alpn h2 -connect 127.0.0.1:7105", check=False),
-             "the new certificate")
-    accepts_token = OPERATOR + "if bookstorectl orders list --token-file {}/operator/admin.token; then echo accepted; fi"
+    wait_for(
+        lambda: certificate in machine.run("openssl s_client -alpn h2 -connect 127.0.0.1:7105", check=False),
+        "the new certificate",
+    )
+    accepts_token = (
+        OPERATOR + "if bookstorectl orders list --token-file {}/operator/admin.token; then echo accepted; fi"
+    )
     wait_for(lambda: machine.run(accepts_token.format("/run/new")).endswith("accepted\n"), "the new token")
     assert not machine.run(accepts_token.format(SECRETS)).endswith("accepted\n")
     assert machine.show("MainPID") == processes
 
-    machine.run(f"for role in orchestrator operator; do cp /run/new/$role/admin.token {SECRETS}/$role; done\n"
-                "cp /run/original/orchestrator.env /etc/bookstore; rm /etc/bookstore/payment.env")
+    machine.run(
+        f"for role in orchestrator operator; do cp /run/new/$role/admin.token {SECRETS}/$role; done\n"
+        "cp /run/original/orchestrator.env /etc/bookstore; rm /etc/bookstore/payment.env"
+    )
 
 
 def test_database_outage_fails_readiness_but_not_local_readiness(machine):
@@ -230,8 +289,10 @@ def test_database_outage_fails_readiness_but_not_local_readiness(machine):
 
 
 def test_shutdown_delay_keeps_serving_and_closes_connections(machine):
-    machine.run("echo BOOKSTORE_SHUTDOWN_DELAY=80s >>/etc/bookstore/orchestrator.env;"
-                "systemctl restart bookstore-orchestrator; sed -i '$d' /etc/bookstore/orchestrator.env")
+    machine.run(
+        "echo BOOKSTORE_SHUTDOWN_DELAY=80s >>/etc/bookstore/orchestrator.env;"
+        "systemctl restart bookstore-orchestrator; sed -i '$d' /etc/bookstore/orchestrator.env"
+    )
     assert "Connection: keep-alive" in machine.get(8080, "/v1/books")
     machine.run("systemctl restart --no-block bookstore-orchestrator")
     wait_for(lambda: "Connection: close" in machine.get(8080, "/v1/books"), "the end of keep-alive")
@@ -273,9 +334,11 @@ def test_repository_and_passphrase_restore_the_shop_as_a_drill_and_on_a_new_inst
 
     machine.run("systemctl stop 'bookstore*'; systemctl stop 'postgresql@*'")
     assert "is not empty" in machine.run(RESTORE, check=False)
-    machine.run(PURGE + "rm -r /etc/bookstore /var/lib/bookstore; version=$(ls /etc/postgresql)\n"
-                "pg_dropcluster --stop $version main; rm -rf /var/lib/postgresql/$version\n"
-                "pg_createcluster --start $version main\n" + INSTALL)
+    machine.run(
+        PURGE + "rm -r /etc/bookstore /var/lib/bookstore; version=$(ls /etc/postgresql)\n"
+        "pg_dropcluster --stop $version main; rm -rf /var/lib/postgresql/$version\n"
+        "pg_createcluster --start $version main\n" + INSTALL
+    )
     assert "has taken over" in machine.run(RESTORE)
     assert machine.fingerprint() == fingerprint
     assert machine.run(owners).splitlines() == permissions

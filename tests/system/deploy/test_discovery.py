@@ -1,4 +1,5 @@
 """Callers follow the addresses of dns:/// names. Real processes resolve them from a private /etc/hosts."""
+
 import contextlib
 import itertools
 import json
@@ -14,8 +15,12 @@ from recovery_shop import BIN, DatabaseServer, ManualShop, http, sql, wait_for
 
 SERVICES = tuple(ManualShop.SERVICES)
 # The method by which a replica's share of the calls is measured.
-METHODS = {"verification": ["Init"], "fraud": ["Init"], "inventory": ["Prepare", "Commit"],
-           "payment": ["Tokenise", "Prepare", "Commit"]}
+METHODS = {
+    "verification": ["Init"],
+    "fraud": ["Init"],
+    "inventory": ["Prepare", "Commit"],
+    "payment": ["Tokenise", "Prepare", "Commit"],
+}
 HOSTS_BYTES = 4096
 
 
@@ -29,8 +34,14 @@ class ReplicatedShop(ManualShop):
         (self.folder / "nsswitch.conf").write_text("passwd: files\ngroup: files\nhosts: files\n")
         (self.folder / "hosts").touch()
         self.publish()
-        self.private_hosts = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0/hosts" /etc/hosts; '
-                              'mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf; exec "$@"', str(self.folder)]
+        self.private_hosts = [
+            "unshare",
+            "--mount",
+            "sh",
+            "-ec",
+            'mount --bind "$0/hosts" /etc/hosts; mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf; exec "$@"',
+            str(self.folder),
+        ]
 
     def environment(self):
         return {**super().environment(), "RESOLV_MULTI": "on"}
@@ -50,30 +61,65 @@ class ReplicatedShop(ManualShop):
 
     def options_for(self, words):
         if words[0] in ("audit", "reconcile"):
-            return ["--members", self.name("executor"), "--payment", self.name("payment"), "--plaintext",
-                    "--database", self.database]
+            return [
+                "--members",
+                self.name("executor"),
+                "--payment",
+                self.name("payment"),
+                "--plaintext",
+                "--database",
+                self.database,
+            ]
         return super().options_for(words)
 
     def _start_caller(self, name, program, listen, services, *options):
-        self._launch(name, [*self.private_hosts, BIN / program, "--listen", listen, "--plaintext",
-                            "--metrics-listen", f"{self.host(name)}:{self.METRICS_PORT}", *options,
-                            *(word for service in services for word in (f"--{service}", self.name(service)))])
+        self._launch(
+            name,
+            [
+                *self.private_hosts,
+                BIN / program,
+                "--listen",
+                listen,
+                "--plaintext",
+                "--metrics-listen",
+                f"{self.host(name)}:{self.METRICS_PORT}",
+                *options,
+                *(word for service in services for word in (f"--{service}", self.name(service))),
+            ],
+        )
 
     def start_callers(self):
         members = ",".join(f"{member}={self.address(member)}" for member in (1, 2, 3))
         for member in (1, 2, 3):
-            self._start_caller(member, "order_executor", self.address(member), ("inventory", "payment"),
-                               "--member", member, "--members", members, "--data", self.data(member))
-        self._start_caller("orchestrator", "orchestrator", self.url.removeprefix("http://"),
-                           ("verification", "fraud", "suggestions", "payment", "executor"),
-                           "--admin-token-file", self.folder / "admin.token")
+            self._start_caller(
+                member,
+                "order_executor",
+                self.address(member),
+                ("inventory", "payment"),
+                "--member",
+                member,
+                "--members",
+                members,
+                "--data",
+                self.data(member),
+            )
+        self._start_caller(
+            "orchestrator",
+            "orchestrator",
+            self.url.removeprefix("http://"),
+            ("verification", "fraud", "suggestions", "payment", "executor"),
+            "--admin-token-file",
+            self.folder / "admin.token",
+        )
 
     def add_replicas(self, number):
         """Starts that replica of every service, and lists it once it is ready."""
         for service, program in self.SERVICES.items():
             name = f"{service}-{number}"
-            options = {"verification": ["--clock-host", name],
-                       "fraud": ["--clock-host", name, "--shared-counters", "--key-file", self.folder / "fraud.key"]}
+            options = {
+                "verification": ["--clock-host", name],
+                "fraud": ["--clock-host", name, "--shared-counters", "--key-file", self.folder / "fraud.key"],
+            }
             self.start_service(name, program, *options.get(service, []))
         for service in SERVICES:
             wait_for(lambda: self.readyz(f"{service}-{number}").status == 200, f"{service}-{number}")
@@ -93,16 +139,23 @@ class ReplicatedShop(ManualShop):
         return sum(map(float, re.findall(rf"^bookstore_{series} (\S+)$", text, re.MULTILINE)))
 
     def wait_for_instances(self, listed, available, members=(1, 2, 3)):
-        callers = {"orchestrator": ("verification", "fraud", "payment"),
-                   **{member: ("inventory", "payment") for member in members}}
+        callers = {
+            "orchestrator": ("verification", "fraud", "payment"),
+            **{member: ("inventory", "payment") for member in members},
+        }
         for caller, services in callers.items():
             for service, (gauge, count) in itertools.product(services, (("", listed), ("_available", available))):
-                wait_for(lambda: self.metric(caller, f'rpc_instances{gauge}{{service="{service}"}}') == count,
-                         f"rpc_instances{gauge} of {service} to be {count} at {caller}")
+                wait_for(
+                    lambda: self.metric(caller, f'rpc_instances{gauge}{{service="{service}"}}') == count,
+                    f"rpc_instances{gauge} of {service} to be {count} at {caller}",
+                )
 
     def served(self, number):
-        return {(service, method): self.metric(f"{service}-{number}", f'rpc_served_total{{method="{method}"}}')
-                for service, methods in METHODS.items() for method in methods}
+        return {
+            (service, method): self.metric(f"{service}-{number}", f'rpc_served_total{{method="{method}"}}')
+            for service, methods in METHODS.items()
+            for method in methods
+        }
 
     def checks(self):
         return {check["name"]: check for check in json.loads(self.readyz("orchestrator").body)["checks"]}
@@ -117,8 +170,10 @@ class ReplicatedShop(ManualShop):
         for _ in range(count):
             buyer, result = self.buy_once()
             assert result == (202, None)
-            wait_for(lambda: json.loads(http(f"{self.url}/v1/orders/{self.orders[buyer][0]}").body)["status"]
-                     == "completed", f"the order of {buyer}")
+            wait_for(
+                lambda: json.loads(http(f"{self.url}/v1/orders/{self.orders[buyer][0]}").body)["status"] == "completed",
+                f"the order of {buyer}",
+            )
 
     @contextlib.contextmanager
     def load(self):

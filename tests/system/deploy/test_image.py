@@ -1,4 +1,5 @@
 """Checks the images that images.py builds from the release build."""
+
 import subprocess
 import time
 
@@ -51,8 +52,17 @@ def test_postgres_keeps_its_data_after_a_kill_and_a_change_of_mode(built, postgr
     options = [*postgres_options, f"--volume={tmp_path}/owner.password:/run/secrets/bookstore/owner.password:ro"]
 
     def query(container, statement):
-        return podman("exec", f"--env=PGPASSWORD={password}", container, "psql", "--host=127.0.0.1",
-                      "--username=bookstore", "-At", "--command", statement).stdout.strip()
+        return podman(
+            "exec",
+            f"--env=PGPASSWORD={password}",
+            container,
+            "psql",
+            "--host=127.0.0.1",
+            "--username=bookstore",
+            "-At",
+            "--command",
+            statement,
+        ).stdout.strip()
 
     first = start_postgres(*options, built.postgres)
     assert query(first, "SELECT rolsuper, rolcreaterole FROM pg_roles WHERE rolname = user") == "f|t"

@@ -1,4 +1,5 @@
 """Runs the steps of the release workflow with the release build, a registry on loopback and a stub of GitHub's `gh`."""
+
 import json
 import re
 import subprocess
@@ -21,10 +22,21 @@ def registry(tmp_path, monkeypatch):
     """HOST/OWNER in an empty registry. Its package is only unpacked, because an installation would start a server."""
     run("bash", "-ec", "apt-get download -qq docker-registry; dpkg-deb --extract ./*.deb .", cwd=tmp_path)
     settings, log = tmp_path / "registry.yml", tmp_path / "registry.log"
-    settings.write_text(json.dumps({"version": "0.1", "http": {"addr": "127.0.0.1:0"},
-                                    "storage": {"filesystem": {"rootdirectory": str(tmp_path / "storage")}}}))
-    with open(log, "w") as output, subprocess.Popen([tmp_path / "usr/bin/docker-registry", "serve", settings],
-                                                    stdout=output, stderr=output) as server:
+    settings.write_text(
+        json.dumps(
+            {
+                "version": "0.1",
+                "http": {"addr": "127.0.0.1:0"},
+                "storage": {"filesystem": {"rootdirectory": str(tmp_path / "storage")}},
+            }
+        )
+    )
+    with (
+        open(log, "w") as output,
+        subprocess.Popen(
+            [tmp_path / "usr/bin/docker-registry", "serve", settings], stdout=output, stderr=output
+        ) as server,
+    ):
         try:
             host = wait_for(lambda: re.search(r"listening on ([\d.:]+)", log.read_text()), "the registry")[1]
             (tmp_path / "registries.conf").write_text(f'[[registry]]\nlocation = "{host}"\ninsecure = true\n')
@@ -59,8 +71,15 @@ def test_only_the_tag_of_the_version_is_accepted():
     assert refused.returncode == 1 and "the tag is 'v0.0.1'" in refused.stderr
 
 
-@pytest.mark.parametrize("step", [["check", f"v{VERSION}"], ["images", "assets", "127.0.0.1:1/owner"],
-                                  ["chart", "assets", "127.0.0.1:1/owner"], ["publish", "assets"]])
+@pytest.mark.parametrize(
+    "step",
+    [
+        ["check", f"v{VERSION}"],
+        ["images", "assets", "127.0.0.1:1/owner"],
+        ["chart", "assets", "127.0.0.1:1/owner"],
+        ["publish", "assets"],
+    ],
+)
 def test_unreleased_version_passes_lint_but_is_not_published(step, changelog, tmp_path):
     changelog.write_text(f"## {VERSION} - Unreleased\n\nA change.\n")
     run(RELEASE, "check")
@@ -91,8 +110,16 @@ def test_release_has_packages_images_chart_and_checksums(registry, gh_call, tmp_
     assert run("dpkg-deb", "--field", *assets.glob("bookstore_*.deb"), "Version").strip() == VERSION
 
     digests = dict(line.split("@") for line in (assets / "images.txt").read_text().split())
-    objects = run(PINNED, "helm", "template", f"oci://{registry}/charts/bookstore", "--version", VERSION,
-                  "--plain-http", f"--set=postgres.enabled=true,postgres.image.tag={VERSION}")
+    objects = run(
+        PINNED,
+        "helm",
+        "template",
+        f"oci://{registry}/charts/bookstore",
+        "--version",
+        VERSION,
+        "--plain-http",
+        f"--set=postgres.enabled=true,postgres.image.tag={VERSION}",
+    )
     assert set(re.findall(r'image: "?([^"\s]+)', objects)) == digests.keys()
     for image, digest in digests.items():
         run("podman", "untag", image, image)

@@ -2,6 +2,7 @@
 
 The programs run as an unprivileged user that sees neither the source tree nor a shell. Most see a read-only root.
 """
+
 import concurrent.futures
 import json
 import os
@@ -70,8 +71,19 @@ class Installation:
         variables = {"PATH": f"{self.prefix}/bin:{self.prefix}/libexec/bookstore", "HOME": self.home, **variables}
         if version := os.environ.get("BOOKSTORE_ACCEPT_PGVECTOR"):
             variables["BOOKSTORE_ACCEPT_PGVECTOR"] = version
-        return ["unshare", "--mount", "sh", "-ec", "; ".join([*mounts, 'exec "$@"']), "sh", *AS_NOBODY, "env", "-i",
-                *(f"{name}={value}" for name, value in variables.items()), *map(str, words)]
+        return [
+            "unshare",
+            "--mount",
+            "sh",
+            "-ec",
+            "; ".join([*mounts, 'exec "$@"']),
+            "sh",
+            *AS_NOBODY,
+            "env",
+            "-i",
+            *(f"{name}={value}" for name, value in variables.items()),
+            *map(str, words),
+        ]
 
     def run(self, line, exits=0, variables=None, stdin="", **options):
         """Runs a command line and returns its output and its errors."""
@@ -88,8 +100,12 @@ class Installation:
         host, port = re.search(r"--listen (\S+):(\d+)", line).groups()
         variables["BOOKSTORE_METRICS_LISTEN"] = f"{host}:{int(port) + 1000}"
         with open(self.folder / f"{name or role}.log", "w") as log:
-            process = subprocess.Popen(self.command(shlex.split(line), variables, writable=role == "executor"),
-                                       cwd=self.home / "secrets" / role, stdout=log, stderr=log)
+            process = subprocess.Popen(
+                self.command(shlex.split(line), variables, writable=role == "executor"),
+                cwd=self.home / "secrets" / role,
+                stdout=log,
+                stderr=log,
+            )
         self.services[name or role] = process, f"http://{variables['BOOKSTORE_METRICS_LISTEN']}"
         return self.services[name or role]
 
@@ -98,14 +114,44 @@ class Installation:
 
     def start_postgres(self):
         """Starts a server that requires passwords over TCP, with an owner that is not a superuser."""
-        programs = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres"), key=lambda path: int(path.parts[4])).parent
+        programs = max(
+            pathlib.Path("/usr/lib/postgresql").glob("*/bin/postgres"), key=lambda path: int(path.parts[4])
+        ).parent
         data = self.home / "postgres"
-        subprocess.run([*AS_NOBODY, programs / "initdb", data, "--no-sync", "--username=postgres", "--encoding=UTF8",
-                        "--locale=C.UTF-8", "--auth-host=scram-sha-256", "--auth-local=trust"],
-                       cwd=self.home, check=True, capture_output=True)
+        subprocess.run(
+            [
+                *AS_NOBODY,
+                programs / "initdb",
+                data,
+                "--no-sync",
+                "--username=postgres",
+                "--encoding=UTF8",
+                "--locale=C.UTF-8",
+                "--auth-host=scram-sha-256",
+                "--auth-local=trust",
+            ],
+            cwd=self.home,
+            check=True,
+            capture_output=True,
+        )
         self.postgres = subprocess.Popen(
-            [*AS_NOBODY, programs / "postgres", "-D", data, "-h", DATABASE_HOST, "-p", "15432", "-k", data,
-             "-N", "200"], cwd=self.home, stderr=subprocess.DEVNULL)
+            [
+                *AS_NOBODY,
+                programs / "postgres",
+                "-D",
+                data,
+                "-h",
+                DATABASE_HOST,
+                "-p",
+                "15432",
+                "-k",
+                data,
+                "-N",
+                "200",
+            ],
+            cwd=self.home,
+            stderr=subprocess.DEVNULL,
+        )
         wait_for(lambda: subprocess.run(["pg_isready", "-qh", data, "-p", "15432"]).returncode == 0, "PostgreSQL")
         password = (self.home / "secrets" / "database" / "owner.password").read_text()
         self.sql(f"CREATE ROLE bookstore LOGIN CREATEROLE PASSWORD '{password}'", "postgres")
@@ -146,19 +192,27 @@ def migrate_command():
 def wait_until_waiting(installed, reason):
     for name, (process, url) in installed.services.items():
         if name != "verification":
-            wait_for(lambda: reason in http(f"{url}/readyz").body or process.poll() is not None, f"{name}: {reason}", 60)
-            assert (http(f"{url}/healthz").status, http(f"{url}/readyz/local").status) == (200, 503), installed.log(name)
+            wait_for(
+                lambda: reason in http(f"{url}/readyz").body or process.poll() is not None, f"{name}: {reason}", 60
+            )
+            assert (http(f"{url}/healthz").status, http(f"{url}/readyz/local").status) == (200, 503), installed.log(
+                name
+            )
 
 
 @pytest.fixture(scope="module")
 def remote(installed):
     """A shop whose services start before the database server, the roles and the schema exist."""
     installed.run(*guide_commands("1. Create the secrets"), writable=True)
-    for line in guide_commands("4. Start the checkers, inventory and payment") + guide_commands("6. Start the orchestrators"):
+    for line in guide_commands("4. Start the checkers, inventory and payment") + guide_commands(
+        "6. Start the orchestrators"
+    ):
         installed.start(line)
     for member in "123":
-        line, = guide_commands("5. Form the executor cluster", f"{NETWORK}.{member}")
-        installed.start(line.replace("/var/lib/bookstore-executor", f"{installed.home}/executor-$N"), f"executor-{member}", N=member)
+        (line,) = guide_commands("5. Form the executor cluster", f"{NETWORK}.{member}")
+        installed.start(
+            line.replace("/var/lib/bookstore-executor", f"{installed.home}/executor-$N"), f"executor-{member}", N=member
+        )
     wait_until_waiting(installed, "database: connection to server")
 
     with concurrent.futures.ThreadPoolExecutor() as threads:
@@ -209,39 +263,57 @@ def test_service_waits_for_an_older_schema_stops_on_sigterm_and_accepts_a_newer_
     line = guide_commands("4. Start the checkers, inventory and payment", f"{NETWORK}.20")[3]
     line = line.replace("bookstore_inventory@$DB", f"versions_inventory@{DATABASE_HOST}:15432/versions")
 
-    remote.sql(f"CREATE TABLE newest AS SELECT * FROM schema_migration WHERE version = {NEWEST_SCHEMA};"
-               f"DELETE FROM schema_migration WHERE version = {NEWEST_SCHEMA}", "versions")
+    remote.sql(
+        f"CREATE TABLE newest AS SELECT * FROM schema_migration WHERE version = {NEWEST_SCHEMA};"
+        f"DELETE FROM schema_migration WHERE version = {NEWEST_SCHEMA}",
+        "versions",
+    )
     process, url = remote.start(line, "versions")
     wait_for(lambda: f"needs {NEWEST_SCHEMA}; run 'bookstore migrate'" in http(f"{url}/readyz").body, "the reason")
     process.terminate()
     assert process.wait(30) == 0
 
-    remote.sql("INSERT INTO schema_migration SELECT * FROM newest;"
-               "INSERT INTO schema_migration VALUES (9999, '9999_next.sql', ''); CREATE TABLE inventory.next ();"
-               "ALTER TABLE inventory.next OWNER TO bookstore; GRANT SELECT ON inventory.next TO versions_inventory", "versions")
+    remote.sql(
+        "INSERT INTO schema_migration SELECT * FROM newest;"
+        "INSERT INTO schema_migration VALUES (9999, '9999_next.sql', ''); CREATE TABLE inventory.next ();"
+        "ALTER TABLE inventory.next OWNER TO bookstore; GRANT SELECT ON inventory.next TO versions_inventory",
+        "versions",
+    )
     assert "newer than this program" in remote.run(migrate)
-    assert remote.sql("SELECT has_table_privilege('versions_inventory', 'inventory.next', 'SELECT')", "versions") == ["t"]
+    assert remote.sql("SELECT has_table_privilege('versions_inventory', 'inventory.next', 'SELECT')", "versions") == [
+        "t"
+    ]
     process, url = remote.start(line, "versions")
     wait_for(lambda: http(f"{url}/readyz/local").status == 200, "the service")
     assert "schema_newer" in remote.log("versions")
 
 
-@pytest.mark.parametrize("service, table", [
-    ("orchestrator", "catalogue.live_mode"), ("payment", "payment.participant"), ("suggestions", "pg_extension")])
+@pytest.mark.parametrize(
+    "service, table",
+    [("orchestrator", "catalogue.live_mode"), ("payment", "payment.participant"), ("suggestions", "pg_extension")],
+)
 def test_service_repeats_a_startup_check_that_lost_its_connection(remote, service, table):
     name = f"lost_{service}"
     remote.create_database(name)
     remote.run(migrate_command().replace("15432/bookstore", f"15432/{name}").removesuffix("--sample-catalogue"))
-    line, = (line for heading in ("4. Start the checkers, inventory and payment", "6. Start the orchestrators")
-             for line in guide_commands(heading, f"{NETWORK}.21") if line.startswith(service))
+    (line,) = (
+        line
+        for heading in ("4. Start the checkers, inventory and payment", "6. Start the orchestrators")
+        for line in guide_commands(heading, f"{NETWORK}.21")
+        if line.startswith(service)
+    )
     line = line.replace(f"bookstore_{service}@$DB", f"{name}_{service}@{DATABASE_HOST}:15432/{name}")
 
     def check_was_interrupted():
         assert process.poll() is None, remote.log(name)
-        remote.sql(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{name}' AND wait_event_type = 'Lock'")
+        remote.sql(
+            f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{name}' AND wait_event_type = 'Lock'"
+        )
         return re.search("startup_waiting.*postgresql", remote.log(name))
 
-    with subprocess.Popen(["psql", "-qAt", remote.conninfo(name)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
+    with subprocess.Popen(
+        ["psql", "-qAt", remote.conninfo(name)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    ) as holder:
         print(f"BEGIN; LOCK {table}; SELECT 'locked';", file=holder.stdin, flush=True)
         assert holder.stdout.readline() == "locked\n"
         process, url = remote.start(line, name)
@@ -260,27 +332,30 @@ def test_installed_orchestrator_serves_the_pages_and_reports_that_it_has_no_logs
     assert json.loads(log.body) == {"items": [], "next_cursor": None, "available": False}
 
 
-@pytest.mark.parametrize("command, exits, expected", [
-    ("bookstore logs --why ORDER", 0, "logs are not included"),
-    ("bookstore demo --check-causality", 0, "causality holds"),
-    ("bookstore tokens create ada --scopes read", 0, "ada"),
-    ("bookstore audit-log", 0, "action"),
-    ("bookstore keys list --key-file secrets/orchestrator/platform.key", 0, "signing"),
-    ("bookstore customers export nobody@example.org --json", 4, "no order has this e-mail address"),
-    ("bookstore reconcile --dry-run", 0, "nothing"),
-    ("bookstore fraud models", 0, "The rules determine verdicts"),
-    ("bookstore embed whale", 0, "embedding"),
-    ("bookstorectl orders show ORDER", 0, "completed"),
-    ("bookstorectl cluster", 0, "leader"),
-    ("bookstorectl cluster why", 5, "checked"),
-    ("bookstorectl cluster settings --executing 32", 0, "32"),
-    ("bookstorectl breakers", 0, "payment/"),
-    ("bookstore status", 3, "bookstore cluster why --members"),
-    ("bookstore logs", 3, "kubectl logs"),
-    ("bookstore down", 0, "systemctl stop"),
-    ("bookstore keys rotate", 1, "--key-file"),
-    ("bookstore up --http PORT", 1, "cannot create the folder"),
-])
+@pytest.mark.parametrize(
+    "command, exits, expected",
+    [
+        ("bookstore logs --why ORDER", 0, "logs are not included"),
+        ("bookstore demo --check-causality", 0, "causality holds"),
+        ("bookstore tokens create ada --scopes read", 0, "ada"),
+        ("bookstore audit-log", 0, "action"),
+        ("bookstore keys list --key-file secrets/orchestrator/platform.key", 0, "signing"),
+        ("bookstore customers export nobody@example.org --json", 4, "no order has this e-mail address"),
+        ("bookstore reconcile --dry-run", 0, "nothing"),
+        ("bookstore fraud models", 0, "The rules determine verdicts"),
+        ("bookstore embed whale", 0, "embedding"),
+        ("bookstorectl orders show ORDER", 0, "completed"),
+        ("bookstorectl cluster", 0, "leader"),
+        ("bookstorectl cluster why", 5, "checked"),
+        ("bookstorectl cluster settings --executing 32", 0, "32"),
+        ("bookstorectl breakers", 0, "payment/"),
+        ("bookstore status", 3, "bookstore cluster why --members"),
+        ("bookstore logs", 3, "kubectl logs"),
+        ("bookstore down", 0, "systemctl stop"),
+        ("bookstore keys rotate", 1, "--key-file"),
+        ("bookstore up --http PORT", 1, "cannot create the folder"),
+    ],
+)
 def test_operator_command_works_remotely_or_names_the_alternative(remote, command, exits, expected):
     assert expected in remote.run(command.replace("ORDER", remote.order).replace("PORT", str(free_port())), exits)
 
@@ -318,7 +393,9 @@ def test_key_rotation_replaces_the_fraud_key_in_its_own_folder(installed):
     installed.run("bookstore secrets rotated", writable=True)
     key = installed.home / "rotated" / "fraud" / "fraud.key"
     before = key.read_text()
-    installed.run("bookstore keys rotate --fraud --key-file rotated/orchestrator/platform.key", variables={}, writable=True)
+    installed.run(
+        "bookstore keys rotate --fraud --key-file rotated/orchestrator/platform.key", variables={}, writable=True
+    )
     assert key.read_text() != before
 
 
@@ -342,8 +419,10 @@ def test_service_account_runs_a_platform_from_the_installed_tree(installed):
 
 
 def test_programs_are_stripped_and_their_symbols_are_installed_by_build_id(installed):
-    subprocess.run(["cmake", "--install", ROOT / "build" / "release", "--prefix", installed.prefix, "--component", "debug"],
-                   check=True)
+    subprocess.run(
+        ["cmake", "--install", ROOT / "build" / "release", "--prefix", installed.prefix, "--component", "debug"],
+        check=True,
+    )
     programs = [*installed.prefix.glob("bin/*"), *installed.prefix.glob("libexec/bookstore/*")]
     assert len(programs) == 9
     for program in programs:

@@ -1,4 +1,5 @@
 """The traces that a platform exports, decoded with the messages of the OpenTelemetry standard."""
+
 import collections
 import http.server
 import json
@@ -88,7 +89,7 @@ class Collector:
         threading.Thread(target=self._server.serve_forever, daemon=True).start()
 
     def spans(self, trace=None):
-        for body in self.bodies[self._decoded:]:
+        for body in self.bodies[self._decoded :]:
             print(body.hex(), file=self._decoder.stdin, flush=True)
             self._spans += json.loads(self._decoder.stdout.readline())
             self._decoded += 1
@@ -114,13 +115,14 @@ def branches(spans):
 
     def branch(span):
         return (*branch(by_id[span["parent"]]), label(span)) if span["parent"] in by_id else (label(span),)
+
     return set(map(branch, spans))
 
 
 def branches_of_text(tree):
     branch = ()
     for line in tree.splitlines():
-        branch = (*branch[:(len(line) - len(line.lstrip())) // 2], line.strip())
+        branch = (*branch[: (len(line) - len(line.lstrip())) // 2], line.strip())
         yield branch
 
 
@@ -132,8 +134,11 @@ def buy(platform, headers=None, card=None):
         checksum = sum(sum(divmod(int(digit) * (2 - i % 2), 10)) for i, digit in enumerate(card))
         body["card"]["number"] = f"{card}{-checksum % 10}"
     key = str(uuid.uuid4())
-    request = urllib.request.Request(f"{platform.url}/v1/checkout", json.dumps(body).encode(),
-                                     {"Content-Type": "application/json", "Idempotency-Key": key, **(headers or {})})
+    request = urllib.request.Request(
+        f"{platform.url}/v1/checkout",
+        json.dumps(body).encode(),
+        {"Content-Type": "application/json", "Idempotency-Key": key, **(headers or {})},
+    )
     try:
         response = urllib.request.urlopen(request, timeout=30)
     except urllib.error.HTTPError as error:
@@ -141,14 +146,28 @@ def buy(platform, headers=None, card=None):
     with response:
         order = json.load(response)
         _, trace, _, flags = response.headers["traceparent"].split("-")
-    return Purchase(order["id"], trace, flags == "01",
-                    [body["card"]["number"], *body["customer"].values(), body["billing_address"]["line1"], key,
-                     order["customer_token"]])
+    return Purchase(
+        order["id"],
+        trace,
+        flags == "01",
+        [
+            body["card"]["number"],
+            *body["customer"].values(),
+            body["billing_address"]["line1"],
+            key,
+            order["customer_token"],
+        ],
+    )
 
 
 def wait_until_completed(platform, purchase):
-    wait_for(lambda: json.loads(recovery_shop.http(f"{platform.url}/v1/orders/{purchase.order_id}").body)["status"]
-             == "completed", "the order to complete")
+    wait_for(
+        lambda: (
+            json.loads(recovery_shop.http(f"{platform.url}/v1/orders/{purchase.order_id}").body)["status"]
+            == "completed"
+        ),
+        "the order to complete",
+    )
 
 
 def stock(platform):
@@ -172,8 +191,9 @@ def log_lines(platform, service, event, order_id):
 @pytest.fixture(scope="module")
 def decoder():
     python = pinned_packages("deploy/otlp.requirements.txt") / "python"
-    with subprocess.Popen([python, "-I", HERE / "otlp_decoder.py"], stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE, text=True) as process:
+    with subprocess.Popen(
+        [python, "-I", HERE / "otlp_decoder.py"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    ) as process:
         yield process
 
 
@@ -182,14 +202,36 @@ def traced(decoder):
     """A platform that exports every trace over HTTPS, and its collector."""
     for platform in temporary_platform():
         certificate = platform.state / "collector.pem"
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=collector", "-addext",
-                        "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", certificate.with_suffix(".key")],
-                       check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ed25519",
+                "-nodes",
+                "-subj",
+                "/CN=collector",
+                "-addext",
+                "subjectAltName=IP:127.0.0.1",
+                "-out",
+                certificate,
+                "-keyout",
+                certificate.with_suffix(".key"),
+            ],
+            check=True,
+            capture_output=True,
+        )
         certificate.chmod(0o644)
         collector = Collector(decoder, certificate)
-        up_with(platform, OTEL_EXPORTER_OTLP_ENDPOINT=f"https://127.0.0.1:{collector.port}",
-                OTEL_EXPORTER_OTLP_CERTIFICATE=certificate, OTEL_EXPORTER_OTLP_HEADERS="Authorization=Bearer%20test",
-                OTEL_RESOURCE_ATTRIBUTES="deployment.environment.name=test", OTEL_BSP_SCHEDULE_DELAY=100)
+        up_with(
+            platform,
+            OTEL_EXPORTER_OTLP_ENDPOINT=f"https://127.0.0.1:{collector.port}",
+            OTEL_EXPORTER_OTLP_CERTIFICATE=certificate,
+            OTEL_EXPORTER_OTLP_HEADERS="Authorization=Bearer%20test",
+            OTEL_RESOURCE_ATTRIBUTES="deployment.environment.name=test",
+            OTEL_BSP_SCHEDULE_DELAY=100,
+        )
         yield platform, collector
 
 
@@ -199,11 +241,18 @@ class TestEveryTraceSampled:
         started_ns = time.time_ns()
         purchase = buy(platform)
         spans = collector.wait_for_tree(purchase.trace, SUBMITTED, EXECUTED)
-        wait_for(lambda: len({branch[0] for branch in branches(collector.spans(purchase.trace))}) == 1,
-                 "the parents of all spans")
+        wait_for(
+            lambda: len({branch[0] for branch in branches(collector.spans(purchase.trace))}) == 1,
+            "the parents of all spans",
+        )
         assert [span["attributes"] for span in spans if not span["parent"]] == [
-            {"http.request.method": "POST", "http.route": "/v1/checkout", "url.scheme": "http",
-             "http.response.status_code": 202}]
+            {
+                "http.request.method": "POST",
+                "http.route": "/v1/checkout",
+                "url.scheme": "http",
+                "http.response.status_code": 202,
+            }
+        ]
         assert all(started_ns < span["start_ns"] < span["end_ns"] < time.time_ns() for span in spans)
         assert {span["attributes"].get("bookstore.order.id") for span in spans} == {None, purchase.order_id}
         assert {span["resource"]["deployment.environment.name"] for span in spans} == {"test"}
@@ -254,8 +303,9 @@ class TestEveryTraceSampled:
         spans = collector.wait_for_tree(purchase.trace, SUBMITTED + "    order_executor client Inventory/Prepare")
         old_term = max(span["attributes"].get("bookstore.raft.term", 0) for span in spans)
         assert not any(span["resource"]["service.name"] == "inventory" for span in spans)
-        old = next(span["resource"] for span in spans
-                   if span["attributes"].get("bookstore.submit.outcome") == "accepted")
+        old = next(
+            span["resource"] for span in spans if span["attributes"].get("bookstore.submit.outcome") == "accepted"
+        )
         port = old["service.instance.id"].rsplit(":", 1)[1]
         [leader] = [service for service in services if re.search(rf"(:{port}|/{port}/grpc)$", service["address"])]
         os.kill(leader["pid"], signal.SIGKILL)
@@ -272,7 +322,8 @@ def test_guide_samples_a_tenth_whatever_the_client_sends_and_flushes_at_shutdown
     [block] = re.findall(r"^```sh\n(.*?)^```", section, re.DOTALL | re.MULTILINE)
     monkeypatch.setenv("OTEL_BSP_SCHEDULE_DELAY", "3600000")
     block = block.replace(":4318", f":{collector.port}").replace(
-        "./bookstore", shlex.join(recovery_shop.bookstore_command()))
+        "./bookstore", shlex.join(recovery_shop.bookstore_command())
+    )
     subprocess.run(["bash", "-ec", f"{block.strip()} --state {platform.state} --http {platform.port}"], check=True)
     stock(platform)
     purchases = [buy(platform, {"traceparent": f"00-{number:032x}-{1:016x}-01"}) for number in range(1, 201)]
@@ -291,8 +342,13 @@ def test_failed_collector_costs_no_checkout(platform, fault):
         collector.bind(("127.0.0.1", 0))
         if fault == "hanging":
             collector.listen(64)
-        up_with(platform, OTEL_EXPORTER_OTLP_ENDPOINT=f"http://127.0.0.1:{collector.getsockname()[1]}",
-                OTEL_BSP_MAX_QUEUE_SIZE=16, OTEL_EXPORTER_OTLP_TIMEOUT=3_600_000, OTEL_BSP_EXPORT_TIMEOUT=3_600_000)
+        up_with(
+            platform,
+            OTEL_EXPORTER_OTLP_ENDPOINT=f"http://127.0.0.1:{collector.getsockname()[1]}",
+            OTEL_BSP_MAX_QUEUE_SIZE=16,
+            OTEL_EXPORTER_OTLP_TIMEOUT=3_600_000,
+            OTEL_BSP_EXPORT_TIMEOUT=3_600_000,
+        )
         for purchase in [buy(platform) for _ in range(50)]:
             wait_until_completed(platform, purchase)
         status = platform.json("status")
@@ -304,7 +360,11 @@ def test_failed_collector_costs_no_checkout(platform, fault):
 
 
 def test_unsupported_protocol_fails_startup_and_names_the_variable():
-    result = subprocess.run([recovery_shop.BIN / "transaction_verification"], capture_output=True, text=True, timeout=60,
-                            env={"OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:4317",
-                                 "OTEL_EXPORTER_OTLP_PROTOCOL": "grpc"})
+    result = subprocess.run(
+        [recovery_shop.BIN / "transaction_verification"],
+        capture_output=True,
+        text=True,
+        timeout=60,
+        env={"OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:4317", "OTEL_EXPORTER_OTLP_PROTOCOL": "grpc"},
+    )
     assert result.returncode == 1 and "OTEL_EXPORTER_OTLP_PROTOCOL must be http/protobuf" in result.stderr

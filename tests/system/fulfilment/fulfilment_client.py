@@ -1,4 +1,5 @@
 """Buyers and an operator for the scenarios that begin after the payment."""
+
 import contextlib
 import random
 import time
@@ -21,12 +22,14 @@ def running_shop(*options):
 
 def call(platform, method, path, body=None, token=None, key=None, client=None):
     """Sends a request, repeats it while its error is retryable, and validates the response."""
+
     def attempt():
         response = request(platform, method, path, body, {"Idempotency-Key": key} if key else {}, token, client)
         if response.status < 400 or not response.json.get("retryable"):
             check_response(platform, method, path, response)
             return response
         time.sleep(int(response.headers["Retry-After"] or 1))
+
     return wait_for(attempt, f"a response to {method} {path}", TIMEOUT_SECONDS)
 
 
@@ -43,9 +46,20 @@ def expect(status, response):
 
 
 def add_book(platform, book_id, price_minor=940, stock=100_000):
-    expect(201, admin(platform, "POST", "/books", {
-        "id": book_id, "title": f"Title of {book_id}", "price": {"currency": "EUR", "minor": price_minor},
-        "stock": stock}))
+    expect(
+        201,
+        admin(
+            platform,
+            "POST",
+            "/books",
+            {
+                "id": book_id,
+                "title": f"Title of {book_id}",
+                "price": {"currency": "EUR", "minor": price_minor},
+                "stock": stock,
+            },
+        ),
+    )
 
 
 def place(platform, items=None, payment_method=None, **fields):
@@ -89,6 +103,7 @@ class Order:
             if order["status"] == "in_review":  # A busy machine can make fraud detection miss its deadline.
                 self.as_operator("POST", "/approve", {})
             return order["status"] in ("completed", "failed", "canceled", "rejected") and order
+
         return wait_for(ended, f"the end of {self.id}", TIMEOUT_SECONDS)
 
     def fulfilment(self):
@@ -96,9 +111,11 @@ class Order:
 
     def change(self, path, **fields):
         """Posts to `path` under /admin/v1 with the current version, which the refund worker may change meanwhile."""
+
         def attempt():
             response = admin(self.platform, "POST", path, {"version": self.fulfilment()["version"], **fields})
             return None if response.status == 409 and response.json["code"] == "stale_version" else response
+
         return wait_for(attempt, f"a current version of {self.id}", TIMEOUT_SECONDS)
 
     def ship(self, **fields):
@@ -110,9 +127,13 @@ class Order:
         return expect(202, self.change(f"/orders/{self.id}/refunds", **{"reason": "Goodwill", **fields}))["id"]
 
     def wait_for_refund(self, refund_id, status="succeeded"):
-        wait_for(lambda: any((refund["id"], refund["status"]) == (refund_id, status)
-                             for refund in self.fulfilment()["refunds"]),
-                 f"the status {status} of {refund_id}", TIMEOUT_SECONDS)
+        wait_for(
+            lambda: any(
+                (refund["id"], refund["status"]) == (refund_id, status) for refund in self.fulfilment()["refunds"]
+            ),
+            f"the status {status} of {refund_id}",
+            TIMEOUT_SECONDS,
+        )
 
     def sandbox(self, event, **fields):
         """Causes an event at the sandbox provider, such as fail_refund."""

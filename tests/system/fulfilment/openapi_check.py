@@ -1,4 +1,5 @@
 """Validates responses against the OpenAPI document, in states of an order that Schemathesis rarely reaches."""
+
 import re
 
 import jsonschema
@@ -24,8 +25,11 @@ def check_response(platform, method, path, response):
     if not _document:
         _document.update(request(platform, "GET", "/openapi.json").json)
     # A literal segment sorts before a parameter.
-    route = min(route for route, methods in _document["paths"].items()
-                if method.lower() in methods and re.fullmatch(re.sub(r"{\w+}", "[^/]+", route), path.split("?")[0]))
+    route = min(
+        route
+        for route, methods in _document["paths"].items()
+        if method.lower() in methods and re.fullmatch(re.sub(r"{\w+}", "[^/]+", route), path.split("?")[0])
+    )
     shape = method, route, response.status, shape_of(response.json)
     if shape not in _valid_shapes:
         content = _document["paths"][route][method.lower()]["responses"][str(response.status)]["content"]

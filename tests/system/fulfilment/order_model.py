@@ -1,4 +1,5 @@
 """The expected copies, refunds, disputes and provider ledger of one paid order. It shares no code with the shop."""
+
 import collections
 import copy
 import dataclasses
@@ -13,7 +14,7 @@ def split(amount, weights):
     total = sum(weights) or 1
     shares = [amount * weight // total for weight in weights]
     by_remainder = sorted(range(len(weights)), key=lambda i: -(amount * weights[i] % total))
-    for i in by_remainder[:amount - sum(shares)]:
+    for i in by_remainder[: amount - sum(shares)]:
         shares[i] += 1
     return shares
 
@@ -76,8 +77,9 @@ class OrderModel:
         goods = [prices[book] * quantity for book, quantity in items.items()]
         gross = goods + split(total - sum(goods), goods)
         parts = [Part(*part) for part in zip(gross, split(tax, gross))]
-        self.lines = {book: Line(parts[i], parts[len(items) + i], quantity)
-                      for i, (book, quantity) in enumerate(items.items())}
+        self.lines = {
+            book: Line(parts[i], parts[len(items) + i], quantity) for i, (book, quantity) in enumerate(items.items())
+        }
         self.shipments, self.refunds, self.disputes = 0, [], []
         self.holds_refunds = False
         self.total, self.failed_amounts = total, []
@@ -133,8 +135,11 @@ class OrderModel:
     # ship() and refund() take the fields of a request. They return False, and change nothing, if it is invalid.
 
     def ship(self, lines=None):
-        copies = ({line["book_id"]: line["quantity"] for line in lines} if lines else
-                  {book: line.to_ship for book, line in self.lines.items()})
+        copies = (
+            {line["book_id"]: line["quantity"] for line in lines}
+            if lines
+            else {book: line.to_ship for book, line in self.lines.items()}
+        )
         if not any(copies.values()) or any(count > self.lines[book].to_ship for book, count in copies.items()):
             return False
         for book, count in copies.items():
@@ -145,13 +150,18 @@ class OrderModel:
 
     def refund(self, all=False, restock=False, lines=(), delivery=False, amount=0, book_id=None, disputed=None):
         if all:
-            lines = [{"book_id": book, "quantity": line.to_ship + line.returnable, "restock": restock}
-                     for book, line in self.lines.items()]
+            lines = [
+                {"book_id": book, "quantity": line.to_ship + line.returnable, "restock": restock}
+                for book, line in self.lines.items()
+            ]
         refundable = self.refundable
         credit = self.lost - sum(refund.amount - owed for refund, owed in self.owed().items())
         sources = [self.lines[book_id].goods] if book_id else self.parts
-        if (amount > sum(part.gross for part in sources) or (amount > refundable and not disputed) or
-                any(line["quantity"] > self._copies_left(**line) for line in lines)):
+        if (
+            amount > sum(part.gross for part in sources)
+            or (amount > refundable and not disputed)
+            or any(line["quantity"] > self._copies_left(**line) for line in lines)
+        ):
             return False
         parts = [part for line in self.lines.values() for part in (line.goods, line.delivery)]
         before = copy.deepcopy(parts)
@@ -211,19 +221,35 @@ class OrderModel:
     def view(self):
         """Returns what view_of() must return once the shop has read the provider."""
         owed = self.owed()
-        return {"status": self.status, "refundable": self.refundable, "shipments": self.shipments,
-                "lines": {book: (line.to_ship, line.returnable, min(line.goods.gross, self.refundable))
-                          for book, line in self.lines.items()},
-                "refunds": [(refund.amount, refund.tax, "charged_back" if owed.get(refund) == 0 else refund.status,
-                             owed.get(refund, 0)) for refund in self.refunds],
-                "disputes": [dispute.status for dispute in self.disputes], "unmatched": []}
+        return {
+            "status": self.status,
+            "refundable": self.refundable,
+            "shipments": self.shipments,
+            "lines": {
+                book: (line.to_ship, line.returnable, min(line.goods.gross, self.refundable))
+                for book, line in self.lines.items()
+            },
+            "refunds": [
+                (
+                    refund.amount,
+                    refund.tax,
+                    "charged_back" if owed.get(refund) == 0 else refund.status,
+                    owed.get(refund, 0),
+                )
+                for refund in self.refunds
+            ],
+            "disputes": [dispute.status for dispute in self.disputes],
+            "unmatched": [],
+        }
 
     def tasks(self):
         """Returns the order's entries under To do."""
-        conditions = {"dispute": self.has_open_dispute,
-                      "dispute_lost": self.lost and self.status in ("unshipped", "partly_shipped"),
-                      "refund_due": self.status == "canceled" and self.refundable and not self.has_open_dispute,
-                      "refund_failed": any(self.owed().values()) and not self.has_open_dispute}
+        conditions = {
+            "dispute": self.has_open_dispute,
+            "dispute_lost": self.lost and self.status in ("unshipped", "partly_shipped"),
+            "refund_due": self.status == "canceled" and self.refundable and not self.has_open_dispute,
+            "refund_failed": any(self.owed().values()) and not self.has_open_dispute,
+        }
         return {task for task, applies in conditions.items() if applies}
 
     def price_of_kept_books(self):
@@ -235,9 +261,14 @@ class OrderModel:
 
     def provider_ledger(self):
         """Counts the provider's refunds by amount and status."""
-        return collections.Counter([(amount, "failed") for amount in self.failed_amounts] + [
-            (refund.amount, refund.status) for refund in self.refunds
-            if refund.amount and refund.status in ("pending", "succeeded")])
+        return collections.Counter(
+            [(amount, "failed") for amount in self.failed_amounts]
+            + [
+                (refund.amount, refund.status)
+                for refund in self.refunds
+                if refund.amount and refund.status in ("pending", "succeeded")
+            ]
+        )
 
 
 def advised_payment(refund):
@@ -249,11 +280,18 @@ def advised_payment(refund):
 
 def view_of(fulfilment):
     """Reduces the admin API's Fulfilment object to the form of OrderModel.view()."""
-    return {"status": fulfilment["status"], "refundable": fulfilment["refundable"]["minor"],
-            "shipments": len(fulfilment["shipments"]),
-            "lines": {line["book_id"]: (line["to_ship"], line["returnable"], line["refundable"]["minor"])
-                      for line in fulfilment["lines"]},
-            "refunds": [(refund["amount"]["minor"], refund["tax"]["minor"], refund["status"], advised_payment(refund))
-                        for refund in fulfilment["refunds"]],
-            "disputes": [dispute["status"] for dispute in fulfilment["disputes"]],
-            "unmatched": fulfilment["unmatched_refunds"]}
+    return {
+        "status": fulfilment["status"],
+        "refundable": fulfilment["refundable"]["minor"],
+        "shipments": len(fulfilment["shipments"]),
+        "lines": {
+            line["book_id"]: (line["to_ship"], line["returnable"], line["refundable"]["minor"])
+            for line in fulfilment["lines"]
+        },
+        "refunds": [
+            (refund["amount"]["minor"], refund["tax"]["minor"], refund["status"], advised_payment(refund))
+            for refund in fulfilment["refunds"]
+        ],
+        "disputes": [dispute["status"] for dispute in fulfilment["disputes"]],
+        "unmatched": fulfilment["unmatched_refunds"],
+    }

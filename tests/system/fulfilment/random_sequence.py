@@ -1,4 +1,5 @@
 """Random steps on one order, which the shop and the model both take. A subclass plays the payment provider."""
+
 import collections
 import concurrent.futures
 import copy
@@ -13,8 +14,20 @@ from security.shop_client import sql, wait_for
 PRICES = {"bk_sequence_a": 333, "bk_sequence_b": 949, "bk_sequence_c": 1299}
 STOCK = 1_000_000
 CONCURRENT_SEQUENCES = 12
-STEP_WEIGHTS = {"ship": 5, "refund": 8, "cancel": 1, "race": 1, "repeat": 3, "stale": 1, "webhook": 3, "hold": 2,
-                "fail": 3, "dashboard": 2, "dispute": 3, "reverse": 2}
+STEP_WEIGHTS = {
+    "ship": 5,
+    "refund": 8,
+    "cancel": 1,
+    "race": 1,
+    "repeat": 3,
+    "stale": 1,
+    "webhook": 3,
+    "hold": 2,
+    "fail": 3,
+    "dashboard": 2,
+    "dispute": 3,
+    "reverse": 2,
+}
 
 
 def at_once(*functions):
@@ -35,8 +48,10 @@ class Sequence:
     def __init__(self, platform, seed, number):
         self.platform, self.name = platform, f"{seed}/{number}"
         self.random = random.Random(self.name)
-        self.items = {book: self.random.randint(1, 3)
-                      for book in sorted(self.random.sample(list(PRICES), self.random.randint(1, len(PRICES))))}
+        self.items = {
+            book: self.random.randint(1, 3)
+            for book in sorted(self.random.sample(list(PRICES), self.random.randint(1, len(PRICES))))
+        }
         self.order = self.model = None  # The model remains None if the order is not sold.
         self.accepted = []  # path, body, key and response of each accepted request
         self.history = []
@@ -86,10 +101,12 @@ class Sequence:
 
     def post(self, path, apply_to_model, **fields):
         """Sends a request with the current version. Its result must be the model's."""
+
         def attempt():
             body, key = {"version": self.order.fulfilment()["version"], **fields}, str(uuid.uuid4())
             response = self.order.as_operator("POST", path, body, key)
             return response.json.get("code") != "stale_version" and (body, key, response)
+
         body, key, response = wait_for(attempt, "a current version", TIMEOUT_SECONDS)
         self.history.append((path, response.status, fields))
         if self.is_blocked_by_dispute(path, fields):
@@ -109,8 +126,10 @@ class Sequence:
         return self.model.has_open_dispute or (self.model.lost and not self.model.refundable and not takes_copies)
 
     def random_lines(self):
-        return [{"book_id": book, "quantity": self.random.randint(1, self.items[book])}
-                for book in self.random.sample(list(self.items), self.random.randint(1, len(self.items)))]
+        return [
+            {"book_id": book, "quantity": self.random.randint(1, self.items[book])}
+            for book in self.random.sample(list(self.items), self.random.randint(1, len(self.items)))
+        ]
 
     def ship(self):
         fields = {"lines": self.random_lines()} if self.random.random() < 0.7 else {}
@@ -118,14 +137,24 @@ class Sequence:
 
     def refund(self):
         pick = self.random.choice
-        lines = [line | pick([{}, {}, {"returned": True}, {"returned": False}]) | {"restock": pick([True, False])}
-                 for line in self.random_lines()]
+        lines = [
+            line | pick([{}, {}, {"returned": True}, {"returned": False}]) | {"restock": pick([True, False])}
+            for line in self.random_lines()
+        ]
         left = self.model.refundable
-        fields = pick([
-            {"all": True, "restock": pick([True, False])}, {"lines": lines}, {"lines": lines[:1]}, {"delivery": True},
-            {"lines": lines, "delivery": True}, {"amount": pick([1, left or 1, left + 1])}, {"amount": 100},
-            {"amount": self.random.randint(1, left // 2 + 1)},
-            {"amount": self.random.randint(1, 1000), "book_id": lines[0]["book_id"]}])
+        fields = pick(
+            [
+                {"all": True, "restock": pick([True, False])},
+                {"lines": lines},
+                {"lines": lines[:1]},
+                {"delivery": True},
+                {"lines": lines, "delivery": True},
+                {"amount": pick([1, left or 1, left + 1])},
+                {"amount": 100},
+                {"amount": self.random.randint(1, left // 2 + 1)},
+                {"amount": self.random.randint(1, 1000), "book_id": lines[0]["book_id"]},
+            ]
+        )
         if self.model.lost:
             fields |= pick([{}, {"disputed": True}, {"disputed": False}])
         self.post("/refunds", lambda: self.model.refund(**fields), reason="Test", **fields)
@@ -143,8 +172,10 @@ class Sequence:
         if self.model.status != "unshipped" or self.model.dispute_blocks_shipments or not self.model.refundable:
             return
         body = {"version": self.wait_for_agreement()["version"], "carrier": "DHL"}
-        statuses = at_once(lambda: self.order.as_buyer("POST", "/cancel").status,
-                           lambda: self.order.as_operator("POST", "/shipments", body).status)
+        statuses = at_once(
+            lambda: self.order.as_buyer("POST", "/cancel").status,
+            lambda: self.order.as_operator("POST", "/shipments", body).status,
+        )
         self.history.append(("race", statuses[0]))
         assert statuses in ([200, 409], [409, 201])
         assert self.model.cancel() if statuses[0] == 200 else self.model.ship()
@@ -187,10 +218,15 @@ class Sequence:
             return
         self.wait_for_agreement()
         self.fail_refund()
-        refund, = wait_for(lambda: [
-            refund for refund, shown in zip(self.model.refunds, self.order.fulfilment()["refunds"])
-            if shown["status"] in ("failed", "charged_back") and refund.status != "failed"],
-            "the failure", TIMEOUT_SECONDS)
+        (refund,) = wait_for(
+            lambda: [
+                refund
+                for refund, shown in zip(self.model.refunds, self.order.fulfilment()["refunds"])
+                if shown["status"] in ("failed", "charged_back") and refund.status != "failed"
+            ],
+            "the failure",
+            TIMEOUT_SECONDS,
+        )
         refund.status = "failed"
         self.model.failed_amounts.append(refund.amount)
         action = self.random.choice(["retry", "retry", "paid-outside", None])
@@ -216,9 +252,13 @@ class Sequence:
         if self.model.is_disputed or not self.model.refundable:
             return
         line = self.random_lines()[0]
-        fields = self.random.choice([
-            {"amount": self.random.randint(1, self.model.refundable)}, {"lines": [line]},
-            {"amount": self.random.choice([100, PRICES[line["book_id"]]]), "book_id": line["book_id"]}])
+        fields = self.random.choice(
+            [
+                {"amount": self.random.randint(1, self.model.refundable)},
+                {"lines": [line]},
+                {"amount": self.random.choice([100, PRICES[line["book_id"]]]), "book_id": line["book_id"]},
+            ]
+        )
         after = copy.deepcopy(self.model)
         if not after.refund(**fields) or not after.refunds[-1].amount:
             return
@@ -227,7 +267,7 @@ class Sequence:
         self.history.append(("dashboard", "assigned" if is_assigned else f"booked with {list(fields)[-1]}", fields))
         self.refund_in_dashboard(after.refunds[-1].amount)
         blocked = self.order.refund(**fields) if is_assigned else None
-        unmatched, = wait_for(lambda: self.order.fulfilment()["unmatched_refunds"], "the refund", TIMEOUT_SECONDS)
+        (unmatched,) = wait_for(lambda: self.order.fulfilment()["unmatched_refunds"], "the refund", TIMEOUT_SECONDS)
         if blocked:
             expect(200, self.order.change(f"/refunds/{blocked}/assign", provider_refund_id=unmatched["id"]))
             after.refunds[-1].attempts += 1
@@ -240,8 +280,10 @@ class Sequence:
         self.wait_for_agreement()
         model, pick = self.model, self.random.choice
         amounts = [model.total, PRICES[pick(list(self.items))], self.random.randint(1, model.total)]
-        dispute = Dispute(pick(amounts + [refund.amount for refund in model.refunds[-1:] if refund.amount]),
-                          is_fraud=self.random.random() < 0.3)
+        dispute = Dispute(
+            pick(amounts + [refund.amount for refund in model.refunds[-1:] if refund.amount]),
+            is_fraud=self.random.random() < 0.3,
+        )
         if model.disputes or not self.open_dispute(dispute):
             return
         model.disputes.append(dispute)
@@ -304,17 +346,22 @@ def play_and_compare(platform, sequences, read_provider):
 
     sold = [sequence for sequence in sequences if sequence.model]
     assert {(task["id"], task["task"]) for task in expect(200, admin(platform, "GET", "/tasks"))["items"]} == {
-        (sequence.order.id, task) for sequence in sold if sequence.is_finished for task in sequence.model.tasks()}
+        (sequence.order.id, task) for sequence in sold if sequence.is_finished for task in sequence.model.tasks()
+    }
     refunds, captures = read_provider()
     assert captures == {sequence.order.id: sequence.model.total for sequence in sold}
-    assert collections.Counter(refunds) == {(sequence.order.id, *refund): count for sequence in sold
-                                            for refund, count in sequence.model.provider_ledger().items()}
+    assert collections.Counter(refunds) == {
+        (sequence.order.id, *refund): count
+        for sequence in sold
+        for refund, count in sequence.model.provider_ledger().items()
+    }
     free, mails = dict.fromkeys(PRICES, STOCK), []
     for sequence in sold:
         fulfilment = sequence.order.fulfilment()
         assert view_of(fulfilment) == sequence.model.view(), sequence.name
-        mails += [shown["id"] for refund, shown in zip(sequence.model.refunds, fulfilment["refunds"])
-                  if refund.has_succeeded]
+        mails += [
+            shown["id"] for refund, shown in zip(sequence.model.refunds, fulfilment["refunds"]) if refund.has_succeeded
+        ]
         for book, line in sequence.model.lines.items():
             free[book] -= sequence.items[book] - line.restocked
     stock = rows_of(platform, "SELECT book_id, free FROM inventory.stock WHERE book_id LIKE 'bk_sequence_%'")
@@ -322,11 +369,15 @@ def play_and_compare(platform, sequences, read_provider):
 
     def refund_mails():
         return sql(platform, "SELECT reference FROM orders.message WHERE kind = 'refund'").split()
+
     wait_for(lambda: set(refund_mails()) >= set(mails), "the e-mails", TIMEOUT_SECONDS)
     assert sorted(refund_mails()) == sorted(mails)
 
     steps = collections.Counter(step[:2] for sequence in sequences for step in sequence.history)
-    print(f"{len(sequences)} sequences, {len(refunds)} refunds at the provider, {len(mails)} refund e-mails",
-          *(f"{count:6} {step} {result}" for (step, result), count in sorted(steps.items(), key=str)), sep="\n")
+    print(
+        f"{len(sequences)} sequences, {len(refunds)} refunds at the provider, {len(mails)} refund e-mails",
+        *(f"{count:6} {step} {result}" for (step, result), count in sorted(steps.items(), key=str)),
+        sep="\n",
+    )
     kinds = len(STEP_WEIGHTS) + 1 - (not sequences[0].reverses_disputes)
     assert len(sequences) < 200 or len({step for step, _ in steps}) == kinds, "a step never ran"

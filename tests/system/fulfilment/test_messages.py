@@ -1,4 +1,5 @@
 """The change feed, e-mail against Mailpit, and webhooks against the receiver in docs/integrations.md."""
+
 import concurrent.futures
 import json
 import os
@@ -24,8 +25,13 @@ class Receiver:
     def running(self, secret=None):
         example = re.search(r"```python\n(.*?)```", (ROOT / "docs" / "integrations.md").read_text(), re.S)[1]
         python = pinned_packages("fulfilment/standardwebhooks.requirements.txt") / "python"
-        return serving(self.port, [python, "-c", example], stdout=self.output.open("a"), stderr=subprocess.DEVNULL,
-                       env={"PORT": str(self.port), "WEBHOOK_SECRET": secret or self.endpoint["secret"]})
+        return serving(
+            self.port,
+            [python, "-c", example],
+            stdout=self.output.open("a"),
+            stderr=subprocess.DEVNULL,
+            env={"PORT": str(self.port), "WEBHOOK_SECRET": secret or self.endpoint["secret"]},
+        )
 
     def ids(self):
         return [line.split()[0] for line in self.output.read_text().splitlines()]
@@ -51,10 +57,18 @@ def receiver(shop, tmp_path):
 
 def wait_for_message(order, channel, text):
     """Returns the order's message whose status or last error contains `text`."""
+
     def found():
         page = expect(200, admin(order.platform, "GET", f"/messages?channel={channel}&order_id={order.id}"))
-        return next((item for item in page["items"] if item["kind"] != "owner"
-                     and text in item["status"] + item.get("last_error", "")), None)
+        return next(
+            (
+                item
+                for item in page["items"]
+                if item["kind"] != "owner" and text in item["status"] + item.get("last_error", "")
+            ),
+            None,
+        )
+
     return wait_for(found, f"a message with '{text}'", TIMEOUT_SECONDS)
 
 
@@ -126,14 +140,20 @@ def test_refused_recipients_do_not_pause_other_mail(shop, mailpit):
             assert sql(shop, "SELECT count(*) FROM orders.destination WHERE paused_until > clock_timestamp()") == "0"
         mailpit.refuse_recipients(450, percent=0)
         mailpit.wait_for_mails(buy(shop), 1)
-        wait_for(lambda: "pending" not in sql(shop, "SELECT status FROM orders.message"), "the retries", TIMEOUT_SECONDS)
+        wait_for(
+            lambda: "pending" not in sql(shop, "SELECT status FROM orders.message"), "the retries", TIMEOUT_SECONDS
+        )
 
 
 def test_webhook_is_verified_only_with_its_secret_also_after_key_retirement(shop, receiver):
     shop.run("keys", "rotate")
     wait_for(lambda: sql(shop, "SELECT max(key_version) FROM orders.destination").strip() == "2", "the new version")
-    wait_for(lambda: shop.run("keys", "retire", 1, check=False) and "version 1 " not in
-             (shop.state / "platform.key").read_text(), "the retirement")
+    wait_for(
+        lambda: (
+            shop.run("keys", "retire", 1, check=False) and "version 1 " not in (shop.state / "platform.key").read_text()
+        ),
+        "the retirement",
+    )
     with receiver.running(secret="whsec_" + "A" * 32):
         order = buy(shop)
         wait_for_message(order, "webhook", "HTTP status 400")
@@ -146,10 +166,12 @@ def test_webhook_is_verified_only_with_its_secret_also_after_key_retirement(shop
 def test_feed_shows_order_that_completes_after_newer_one(shop, mailpit):
     def read_until(order, cursor):
         """Returns the ids of the changed orders once they include `order`, and the next cursor."""
+
         def found():
             changes, end = read_feed(shop, cursor)
             ids = [change["data"]["order_id"] for change in changes]
             return order.id in ids and (ids, end)
+
         return wait_for(found, f"the change of {order.id}", TIMEOUT_SECONDS)
 
     with mailpit.running():
@@ -163,8 +185,11 @@ def test_feed_shows_order_that_completes_after_newer_one(shop, mailpit):
 
 
 def test_outage_fails_no_checkout_and_everything_is_delivered_afterwards(shop, mailpit, receiver):
-    [pid] = [service["pid"] for service in json.loads(shop.run("status", "--json", check=False))["services"]
-             if service["name"].startswith("orchestrator")]
+    [pid] = [
+        service["pid"]
+        for service in json.loads(shop.run("status", "--json", check=False))["services"]
+        if service["name"].startswith("orchestrator")
+    ]
 
     def resident_mib():
         return int(re.search(r"RssAnon:\s+(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[1]) / 1024

@@ -1,4 +1,5 @@
 """Random sequences of checkout, cancellation, shipments, refunds and provider events against the sandbox."""
+
 import os
 import uuid
 
@@ -41,10 +42,16 @@ class SandboxSequence(Sequence):
 def test_random_sequences_end_with_equal_ledgers_stock_and_e_mails(pytestconfig):
     def read_provider():
         refunds = rows_of(shop, "SELECT order_id, amount_minor, outcome FROM sandbox.published_refunds")
-        captures = rows_of(shop, "SELECT split_part(key, ':', 1), amount_minor FROM sandbox.published_ledger "
-                                 "WHERE kind = 'capture' AND outcome = 'approved'")
-        return ([(order, int(amount), STATUS_OF_OUTCOME[outcome]) for order, amount, outcome in refunds],
-                {order: int(amount) for order, amount in captures})
+        captures = rows_of(
+            shop,
+            "SELECT split_part(key, ':', 1), amount_minor FROM sandbox.published_ledger "
+            "WHERE kind = 'capture' AND outcome = 'approved'",
+        )
+        return (
+            [(order, int(amount), STATUS_OF_OUTCOME[outcome]) for order, amount, outcome in refunds],
+            {order: int(amount) for order, amount in captures},
+        )
+
     with running_shop("--orchestrators", 2) as shop:
         seed = pytestconfig.getoption("seed")
         play_and_compare(shop, [SandboxSequence(shop, seed, number) for number in range(SEQUENCES)], read_provider)

@@ -1,4 +1,5 @@
 """Random sequences of everything that moves a book's copies, compared with a model of the physical shelf."""
+
 import collections
 import concurrent.futures
 import dataclasses
@@ -32,8 +33,17 @@ class Purchase:
 
 def import_file(shop, text, query=""):
     with IMPORT_LOCK:
-        return expect(200, request(shop, "POST", f"/admin/v1/catalogue/import?{query}", text,
-                                   {"Content-Type": "text/csv"}, admin_token(shop)))
+        return expect(
+            200,
+            request(
+                shop,
+                "POST",
+                f"/admin/v1/catalogue/import?{query}",
+                text,
+                {"Content-Type": "text/csv"},
+                admin_token(shop),
+            ),
+        )
 
 
 def moment_ms():
@@ -60,8 +70,9 @@ class Shelf:
 
     @property
     def in_unsent_parcels(self):
-        return sum(copies for purchase in self.purchases for copies, fate in purchase.parcels.values()
-                   if fate == "never_sent")
+        return sum(
+            copies for purchase in self.purchases for copies, fate in purchase.parcels.values() if fate == "never_sent"
+        )
 
     def offered(self):
         return expect(200, admin(self.shop, "GET", f"/books/{self.book}"))["available"]
@@ -87,8 +98,9 @@ class Shelf:
             assert self.offered() == max(self.copies - self.promised, 0), f"{self.copies} on hand"
 
     def count(self, copies, at_ms, recount=False):
-        report = import_file(self.shop, f"id,stock\n{self.book},{copies}\n",
-                             f"counted_at_ms={at_ms}&recount={str(recount).lower()}")
+        report = import_file(
+            self.shop, f"id,stock\n{self.book},{copies}\n", f"counted_at_ms={at_ms}&recount={str(recount).lower()}"
+        )
         self.last_file = copies, at_ms
         return report
 
@@ -146,8 +158,9 @@ class Shelf:
         if not most:
             return False
         copies, fate = self.random.randint(1, most), self.random.choice(["delivered", "lost", "never_sent"])
-        response = purchase.order.change(f"/orders/{purchase.order.id}/shipments", carrier="DHL",
-                                         lines=[{"book_id": self.book, "quantity": copies}])
+        response = purchase.order.change(
+            f"/orders/{purchase.order.id}/shipments", carrier="DHL", lines=[{"book_id": self.book, "quantity": copies}]
+        )
         if not purchase.has_money or purchase.has_withdrawn or purchase.dispute in ("open", "lost"):
             return expect(409, response)
         shipment_id = expect(201, response)["id"]
@@ -185,7 +198,9 @@ class Shelf:
         if purchase.dispute == "open" or not (returned or purchase.to_ship):
             return False
         damaged = self.random.random() < 0.3 and self.copies + returned > self.in_unsent_parcels
-        purchase.order.refund(lines=[{"book_id": self.book, "quantity": 1, "returned": returned, "restock": not damaged}])
+        purchase.order.refund(
+            lines=[{"book_id": self.book, "quantity": 1, "returned": returned, "restock": not damaged}]
+        )
         self.copies += returned - damaged
         purchase.with_buyer -= returned
         purchase.to_ship -= not returned
@@ -202,14 +217,23 @@ class Shelf:
         if purchase.dispute in following:
             self.wait_for_refunds(purchase)
             purchase.dispute = self.random.choice(statuses or following[purchase.dispute])
-            purchase.order.sandbox({"inquiry": "open_inquiry", "open": "open_dispute", "won": "win_dispute",
-                                    "lost": "lose_dispute"}[purchase.dispute])
-            return wait_for(lambda: [each["status"] for each in purchase.order.fulfilment()["disputes"]] ==
-                            [purchase.dispute], "the dispute", TIMEOUT_SECONDS)
+            purchase.order.sandbox(
+                {"inquiry": "open_inquiry", "open": "open_dispute", "won": "win_dispute", "lost": "lose_dispute"}[
+                    purchase.dispute
+                ]
+            )
+            return wait_for(
+                lambda: [each["status"] for each in purchase.order.fulfilment()["disputes"]] == [purchase.dispute],
+                "the dispute",
+                TIMEOUT_SECONDS,
+            )
 
     def wait_for_refunds(self, purchase):
-        wait_for(lambda: all(refund["status"] == "succeeded" for refund in purchase.order.fulfilment()["refunds"]),
-                 "the refunds", TIMEOUT_SECONDS)
+        wait_for(
+            lambda: all(refund["status"] == "succeeded" for refund in purchase.order.fulfilment()["refunds"]),
+            "the refunds",
+            TIMEOUT_SECONDS,
+        )
 
     def end(self, purchase):
         """Does what the owner must do until nothing of the order is left to do."""
@@ -230,18 +254,27 @@ class Shelf:
 
 def test_shop_offers_exactly_the_copies_that_are_present_and_not_promised(pytestconfig):
     with running_shop() as shop:
-        shelves = [Shelf(shop, pytestconfig.getoption("seed"), number)
-                   for number in range(SLICE_SEQUENCES if pytestconfig.getoption("slice") else SEQUENCES)]
+        shelves = [
+            Shelf(shop, pytestconfig.getoption("seed"), number)
+            for number in range(SLICE_SEQUENCES if pytestconfig.getoption("slice") else SEQUENCES)
+        ]
         counted_at_ms = moment_ms()
-        import_file(shop, "id,title,price,currency,stock\n" + "".join(
-            f"{shelf.book},Kites,9.40,EUR,{shelf.copies}\n" for shelf in shelves), f"counted_at_ms={counted_at_ms}")
+        import_file(
+            shop,
+            "id,title,price,currency,stock\n"
+            + "".join(f"{shelf.book},Kites,9.40,EUR,{shelf.copies}\n" for shelf in shelves),
+            f"counted_at_ms={counted_at_ms}",
+        )
         for shelf in shelves:
             shelf.last_file = shelf.copies, counted_at_ms
         with concurrent.futures.ThreadPoolExecutor(CONCURRENT_SEQUENCES) as threads:
             list(threads.map(Shelf.play, shelves))
 
-        wait_for(lambda: not sql(shop, "SELECT 1 FROM orders.refund WHERE status <> 'succeeded' AND attempt_ids <> '{}'"),
-                 "the refunds", TIMEOUT_SECONDS)
+        wait_for(
+            lambda: not sql(shop, "SELECT 1 FROM orders.refund WHERE status <> 'succeeded' AND attempt_ids <> '{}'"),
+            "the refunds",
+            TIMEOUT_SECONDS,
+        )
         shop.run("audit", "--wait", TIMEOUT_SECONDS)
         tasks = expect(200, admin(shop, "GET", "/tasks"))
         assert not any(tasks.values()), tasks

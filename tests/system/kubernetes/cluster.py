@@ -4,6 +4,7 @@
 As a script, it manages a cluster that outlives a test run. The tests use that one if BOOKSTORE_TEST_CLUSTER names its
 state folder.
 """
+
 import argparse
 import contextlib
 import http.client
@@ -43,8 +44,10 @@ def reason_unavailable():
 
 def is_ready(resource):
     """Returns whether a pod or a node has the condition Ready."""
-    return any(condition["type"] == "Ready" and condition["status"] == "True"
-               for condition in resource["status"].get("conditions", []))
+    return any(
+        condition["type"] == "Ready" and condition["status"] == "True"
+        for condition in resource["status"].get("conditions", [])
+    )
 
 
 class Cluster:
@@ -99,10 +102,12 @@ class Cluster:
 
     def has_image(self, name, image_id):
         """Returns whether the name refers to the image with this id on every node."""
+
         def is_on(node):
             rows = node.run("ctr", "--namespace=k8s.io", "images", "list", text=True).splitlines()
             digests = {reference: digest for reference, _, digest, *_ in map(str.split, rows)}
             return name in digests and digests[name] == digests.get(f"sha256:{image_id}")
+
         return all(map(is_on, self.nodes))
 
     def tag(self, image, new_name):
@@ -118,15 +123,25 @@ class Cluster:
     def environment(self):
         """The variables with which kubectl and helm use this cluster and keep their files in its state folder."""
         inherited = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        return {**inherited, "PATH": f"{programs.PREFIX / 'bin'}:{os.environ['PATH']}",
-                "KUBECONFIG": str(self.state / "kubeconfig"), "KUBECACHEDIR": str(self.state / "kubectl"),
-                **{f"HELM_{kind}_HOME": str(self.state / "helm") for kind in ("CACHE", "CONFIG", "DATA")}}
+        return {
+            **inherited,
+            "PATH": f"{programs.PREFIX / 'bin'}:{os.environ['PATH']}",
+            "KUBECONFIG": str(self.state / "kubeconfig"),
+            "KUBECACHEDIR": str(self.state / "kubectl"),
+            **{f"HELM_{kind}_HOME": str(self.state / "helm") for kind in ("CACHE", "CONFIG", "DATA")},
+        }
 
     def run(self, *command, check=True, env=None, timeout=900, **options):
         """Runs a command on the cluster's network and returns the CompletedProcess. `env` adds variables."""
         with self.network():
-            result = subprocess.run(list(map(str, command)), env={**self.environment, **(env or {})}, text=True,
-                                    capture_output=True, timeout=timeout, **options)
+            result = subprocess.run(
+                list(map(str, command)),
+                env={**self.environment, **(env or {})},
+                text=True,
+                capture_output=True,
+                timeout=timeout,
+                **options,
+            )
         if check and result.returncode != 0:
             raise RuntimeError(f"{' '.join(result.args)} failed:\n{result.stdout}{result.stderr}")
         return result
@@ -140,8 +155,9 @@ class Cluster:
     def get(self, path):
         """Reads a resource from the API server. For polling, this needs far less CPU time than kubectl."""
         context = ssl.create_default_context(cafile=self.state / "api.crt")
-        connection = http.client.HTTPSConnection(credentials.API_ADDRESS, credentials.API_PORT, timeout=60,
-                                                 context=context)
+        connection = http.client.HTTPSConnection(
+            credentials.API_ADDRESS, credentials.API_PORT, timeout=60, context=context
+        )
         with self.network(), contextlib.closing(connection):
             connection.request("GET", path, headers={"Authorization": f"Bearer {credentials.token(self.state)}"})
             response = connection.getresponse()

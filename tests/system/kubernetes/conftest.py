@@ -1,4 +1,5 @@
 """Fixtures that provide a Kubernetes cluster with the shop's images."""
+
 import os
 import pathlib
 import signal

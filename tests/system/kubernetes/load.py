@@ -1,4 +1,5 @@
 """Shoppers who buy at a constant rate and retry as docs/api.md prescribes."""
+
 import collections
 import contextlib
 import dataclasses
@@ -27,6 +28,7 @@ EMAIL_PREFIX = "shopper-"
 @dataclasses.dataclass
 class Checkout:
     """The record of one purchase. Times are those of time.monotonic()."""
+
     email: str
     started: float
     ended: float = 0
@@ -81,8 +83,11 @@ class Shopper:
         if not quote:
             return False
         del body["card"]
-        body |= {"payment": {"method": "pm_card_visa_" + "".join(random.choices(string.ascii_letters, k=16))},
-                 "shipping_class": quote["shipping_class"], "expected_total": quote["totals"]["grand"]}
+        body |= {
+            "payment": {"method": "pm_card_visa_" + "".join(random.choices(string.ascii_letters, k=16))},
+            "shipping_class": quote["shipping_class"],
+            "expected_total": quote["totals"]["grand"],
+        }
         headers = {"Idempotency-Key": str(uuid.uuid4()), "Recovery-Secret": secrets.token_hex(32)}
         if order := self._post("/v1/checkout", body, headers):
             self._checkout.order_id, self._checkout.customer_token = order["id"], order["customer_token"]
@@ -183,8 +188,9 @@ class Load:
 
     def prompt_since(self, start_time):
         """Returns how many checkouts that started after `start_time` were prompt."""
-        return sum(checkout.started > start_time and checkout.ended > 0 and checkout.is_prompt
-                   for checkout in self.checkouts)
+        return sum(
+            checkout.started > start_time and checkout.ended > 0 and checkout.is_prompt for checkout in self.checkouts
+        )
 
     @property
     def retried_share(self):
@@ -193,5 +199,7 @@ class Load:
     def summary(self):
         reasons = collections.Counter(reason for checkout in self.checkouts for reason in set(checkout.retries))
         seconds = sorted(checkout.ended - checkout.started for checkout in self.checkouts)
-        return (f"{len(seconds)} checkouts, {self.retried_share:.2%} retried {dict(reasons)}; until completion: "
-                f"median {seconds[len(seconds) // 2]:.2f} s, maximum {seconds[-1]:.1f} s")
+        return (
+            f"{len(seconds)} checkouts, {self.retried_share:.2%} retried {dict(reasons)}; until completion: "
+            f"median {seconds[len(seconds) // 2]:.2f} s, maximum {seconds[-1]:.1f} s"
+        )

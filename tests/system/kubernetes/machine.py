@@ -1,4 +1,5 @@
 """A simulated computer: one process tree with its own namespaces and cgroups."""
+
 import contextlib
 import os
 import pathlib
@@ -17,8 +18,11 @@ SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 def own_cgroups():
     """Returns this process's cgroup folder in each cgroup v1 hierarchy, by the hierarchy's mount options."""
     entries = (line.split(":", 2) for line in pathlib.Path("/proc/self/cgroup").read_text().splitlines())
-    folders = {options: pathlib.Path("/sys/fs/cgroup", options.removeprefix("name="), path.lstrip("/"))
-               for _, options, path in entries if options}
+    folders = {
+        options: pathlib.Path("/sys/fs/cgroup", options.removeprefix("name="), path.lstrip("/"))
+        for _, options, path in entries
+        if options
+    }
     return {options: folder for options, folder in folders.items() if folder.is_dir()}
 
 
@@ -54,15 +58,36 @@ class Machine:
         """Runs boot/SCRIPT as the machine's only child of init. Without `detach`, it ends with this process."""
         self.power_off()
         (self.folder / "log").mkdir(parents=True, exist_ok=True)
-        environment = {"PATH": SYSTEM_PATH, "PROGRAMS": str(programs.PREFIX), "HIERARCHIES": " ".join(own_cgroups()),
-                       **variables}
-        command = ["sh", "-ec", 'while read -r group; do echo $$ >"$group/cgroup.procs"; done <"$0"; exec "$@"',
-                   self._create_cgroups(), *([] if detach else ["setpriv", "--pdeathsig", "KILL"]),
-                   "unshare", "--net", "--mount", "--pid", "--uts", "--ipc", "--cgroup", "--kill-child",
-                   "catatonit", "--", "bash", BOOT / script, self.folder]
+        environment = {
+            "PATH": SYSTEM_PATH,
+            "PROGRAMS": str(programs.PREFIX),
+            "HIERARCHIES": " ".join(own_cgroups()),
+            **variables,
+        }
+        command = [
+            "sh",
+            "-ec",
+            'while read -r group; do echo $$ >"$group/cgroup.procs"; done <"$0"; exec "$@"',
+            self._create_cgroups(),
+            *([] if detach else ["setpriv", "--pdeathsig", "KILL"]),
+            "unshare",
+            "--net",
+            "--mount",
+            "--pid",
+            "--uts",
+            "--ipc",
+            "--cgroup",
+            "--kill-child",
+            "catatonit",
+            "--",
+            "bash",
+            BOOT / script,
+            self.folder,
+        ]
         with open(self.folder / "log/boot.log", "w") as log:
-            self._process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log,
-                                             stderr=log, start_new_session=True)
+            self._process = subprocess.Popen(
+                command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+            )
         self._pid_file.write_text(str(self._process.pid))
         wait_for(self._has_booted, f"{self.name} to boot", interval_seconds=0.1)
 
@@ -73,8 +98,11 @@ class Machine:
 
     def log_ends(self):
         """Returns the last lines that each of the machine's daemons has logged."""
-        return "\n".join(f"{log.name}: {line}" for log in sorted(self.folder.glob("log/*.log"))
-                         for line in log.read_text(errors="replace").splitlines()[-5:])
+        return "\n".join(
+            f"{log.name}: {line}"
+            for log in sorted(self.folder.glob("log/*.log"))
+            for line in log.read_text(errors="replace").splitlines()[-5:]
+        )
 
     def _create_cgroups(self):
         # Children of the caller's cgroups remain subject to the caller's limits.
@@ -102,9 +130,20 @@ class Machine:
 
     def run(self, *command, **options):
         """Runs a command with the machine's files and network. `options` are those of subprocess.run()."""
-        return subprocess.run(["nsenter", f"--target={self.pid}", "--mount", "--net",
-                               f"--pid=/proc/{self.pid}/ns/pid_for_children", *command],
-                              env={"PATH": SYSTEM_PATH}, check=True, stdout=subprocess.PIPE, **options).stdout
+        return subprocess.run(
+            [
+                "nsenter",
+                f"--target={self.pid}",
+                "--mount",
+                "--net",
+                f"--pid=/proc/{self.pid}/ns/pid_for_children",
+                *command,
+            ],
+            env={"PATH": SYSTEM_PATH},
+            check=True,
+            stdout=subprocess.PIPE,
+            **options,
+        ).stdout
 
     def _cpu_cgroup(self):
         groups = map(pathlib.Path, self._cgroups_file.read_text().splitlines())

@@ -1,4 +1,5 @@
 """Access to the network of another process. It needs root."""
+
 import contextlib
 import ctypes
 

@@ -1,4 +1,5 @@
 """The image of the process that holds a pod's namespaces. Debian's static catatonit serves as that process."""
+
 import hashlib
 import io
 import json
@@ -30,5 +31,10 @@ def archive():
         "rootfs": {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(layer).hexdigest()}"]},
     }
     manifest = [{"RepoTags": [NAME], "Config": "configuration", "Layers": ["layer"]}]
-    return tar_of({"layer": layer, "configuration": json.dumps(configuration).encode(),
-                   "manifest.json": json.dumps(manifest).encode()})
+    return tar_of(
+        {
+            "layer": layer,
+            "configuration": json.dumps(configuration).encode(),
+            "manifest.json": json.dumps(manifest).encode(),
+        }
+    )

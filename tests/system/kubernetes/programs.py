@@ -1,4 +1,5 @@
 """Installs the Kubernetes programs, which Debian does not package, from conda-forge into .cache/kubernetes."""
+
 import fcntl
 import pathlib
 import shutil
@@ -6,8 +7,14 @@ import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PREFIX = ROOT / ".cache/kubernetes"
-PACKAGES = ["kubernetes-server=1.34.3", "kubernetes-node=1.34.3", "kubernetes-client=1.34.3", "kubernetes-helm=4.2.0",
-            "etcd=3.4.16", "coredns=1.8.4"]
+PACKAGES = [
+    "kubernetes-server=1.34.3",
+    "kubernetes-node=1.34.3",
+    "kubernetes-client=1.34.3",
+    "kubernetes-helm=4.2.0",
+    "etcd=3.4.16",
+    "coredns=1.8.4",
+]
 STAMP = PREFIX / "installed-packages"
 
 
@@ -29,7 +36,20 @@ def install():
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not is_installed():
             shutil.rmtree(PREFIX, ignore_errors=True)
-            subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", PREFIX, "--override-channels",
-                            "--channel", "conda-forge", *PACKAGES], check=True)
+            subprocess.run(
+                [
+                    "micromamba",
+                    "create",
+                    "--yes",
+                    "--quiet",
+                    "--prefix",
+                    PREFIX,
+                    "--override-channels",
+                    "--channel",
+                    "conda-forge",
+                    *PACKAGES,
+                ],
+                check=True,
+            )
             STAMP.write_text("\n".join(PACKAGES))
     return PREFIX / "bin"

@@ -1,4 +1,5 @@
 """One installation of the chart, and what an operator can do with it."""
+
 import collections
 import contextlib
 import csv
@@ -15,8 +16,14 @@ from waiting import wait_for
 NAME = "shop"
 CHART = ROOT / "deploy/helm/bookstore"
 WAIT = ["--wait", "--wait-for-jobs", "--timeout=8m"]
-PORTS = {"orchestrator": 8080, "verification": 7101, "fraud": 7102, "suggestions": 7103, "inventory": 7104,
-         "payment": 7105}
+PORTS = {
+    "orchestrator": 8080,
+    "verification": 7101,
+    "fraud": 7102,
+    "suggestions": 7103,
+    "inventory": 7104,
+    "payment": 7105,
+}
 STATELESS = list(PORTS)
 # For each stateless service, the counter of a call that every checkout makes.
 CHECKOUT_CALLS = {
@@ -34,11 +41,18 @@ Pod = collections.namedtuple("Pod", "name uid component node address image runni
 def pod_of(resource):
     metadata, status = resource["metadata"], resource["status"]
     container = (status.get("containerStatuses") or [{}])[0]
-    return Pod(name=metadata["name"], uid=metadata["uid"], component=metadata["labels"]["app.kubernetes.io/component"],
-               node=resource["spec"].get("nodeName"), address=status.get("podIP"),
-               image=resource["spec"]["containers"][0]["image"], running=container.get("started", False),
-               ready=is_ready(resource), terminating="deletionTimestamp" in metadata,
-               restarts=container.get("restartCount", 0))
+    return Pod(
+        name=metadata["name"],
+        uid=metadata["uid"],
+        component=metadata["labels"]["app.kubernetes.io/component"],
+        node=resource["spec"].get("nodeName"),
+        address=status.get("podIP"),
+        image=resource["spec"]["containers"][0]["image"],
+        running=container.get("started", False),
+        ready=is_ready(resource),
+        terminating="deletionTimestamp" in metadata,
+        restarts=container.get("restartCount", 0),
+    )
 
 
 def image_values(name):
@@ -60,14 +74,21 @@ class Release:
         self.address = None  # Of the shop's Service.
         self.books = affordable_books()
         self._secrets, self._values = folder / "secrets", folder / "values.json"
-        self._values.write_text(json.dumps({
-            "image": image_values(images.bookstore),
-            "postgres": {"enabled": True, "image": image_values(images.postgres),
-                         "nodeSelector": {"kubernetes.io/hostname": cluster.nodes[0].name}},
-            "sampleCatalogue": True,
-            "operator": {"enabled": True},
-            "trustedProxies": ["10.0.0.0/8"],
-        }))
+        self._values.write_text(
+            json.dumps(
+                {
+                    "image": image_values(images.bookstore),
+                    "postgres": {
+                        "enabled": True,
+                        "image": image_values(images.postgres),
+                        "nodeSelector": {"kubernetes.io/hostname": cluster.nodes[0].name},
+                    },
+                    "sampleCatalogue": True,
+                    "operator": {"enabled": True},
+                    "trustedProxies": ["10.0.0.0/8"],
+                }
+            )
+        )
 
     def kubectl(self, *arguments, **options):
         return self.cluster.kubectl("--namespace", self.namespace, *arguments, **options)
@@ -79,8 +100,9 @@ class Release:
         return self.kubectl("exec", f"deployment/{NAME}-operator", "--", *command)
 
     def create_secrets(self):
-        subprocess.run([ROOT / "build/release/bin/bookstore", "secrets", self._secrets], check=True,
-                       stdout=subprocess.DEVNULL)
+        subprocess.run(
+            [ROOT / "build/release/bin/bookstore", "secrets", self._secrets], check=True, stdout=subprocess.DEVNULL
+        )
         for folder in self._secrets.iterdir():
             if folder.is_dir():
                 self.kubectl("create", "secret", "generic", f"{NAME}-{folder.name}", f"--from-file={folder}")
@@ -91,8 +113,16 @@ class Release:
 
     def upgrade(self, *settings, wait=True, options=()):
         """Applies the values of the installation and `settings`, which have the form KEY=VALUE."""
-        self.helm("upgrade", NAME, CHART, "--values", self._values, *(f"--set={setting}" for setting in settings),
-                  *options, *(WAIT if wait else []))
+        self.helm(
+            "upgrade",
+            NAME,
+            CHART,
+            "--values",
+            self._values,
+            *(f"--set={setting}" for setting in settings),
+            *options,
+            *(WAIT if wait else []),
+        )
 
     def roll_back(self):
         self.helm("rollback", NAME, *WAIT)
@@ -128,8 +158,12 @@ class Release:
     def pods(self, *components, terminating=False):
         """Returns the long-running pods of these components, or of all."""
         pods = map(pod_of, self.cluster.get(f"/api/v1/namespaces/{self.namespace}/pods")["items"])
-        return [pod for pod in pods if pod.component in (components or [*STATELESS, "executor", "postgres", "operator"])
-                and (terminating or not pod.terminating)]
+        return [
+            pod
+            for pod in pods
+            if pod.component in (components or [*STATELESS, "executor", "postgres", "operator"])
+            and (terminating or not pod.terminating)
+        ]
 
     def executor(self, member):
         return next((pod for pod in self.pods("executor") if pod.name == f"{NAME}-executor-{member}"), None)
@@ -148,13 +182,18 @@ class Release:
             self.operator("bookstorectl", "cluster", "transfer", member)
 
     def _workloads(self):
-        return [workload for kind in ("deployments", "statefulsets")
-                for workload in self.cluster.get(f"/apis/apps/v1/namespaces/{self.namespace}/{kind}")["items"]]
+        return [
+            workload
+            for kind in ("deployments", "statefulsets")
+            for workload in self.cluster.get(f"/apis/apps/v1/namespaces/{self.namespace}/{kind}")["items"]
+        ]
 
     def is_available(self):
         """Returns whether all pods have been ready for their minReadySeconds, which cover the DNS cache."""
-        return all(workload["status"].get("availableReplicas") == workload["spec"]["replicas"]
-                   for workload in self._workloads())
+        return all(
+            workload["status"].get("availableReplicas") == workload["spec"]["replicas"]
+            for workload in self._workloads()
+        )
 
     def wait_until_ready(self):
         """Waits until every workload has as many ready pods as it should, and none that is not ready."""
@@ -173,13 +212,20 @@ class Release:
             GROUP BY order_id HAVING state = 'completed' OR count(capture.key) > 0""")
         emails = {checkout.email for checkout in checkouts}
         assert sorted(order for order in orders if order[0] in emails) == sorted(
-            [checkout.email, checkout.order_id, "completed", "1"] for checkout in checkouts)
+            [checkout.email, checkout.order_id, "completed", "1"] for checkout in checkouts
+        )
 
     def diagnosis(self):
         """Returns the state of the pods and the end of their logs."""
         return self.kubectl("get", "pods", "--output=wide", check=False) + self.kubectl(
-            "logs", f"--selector=app.kubernetes.io/instance={NAME}", "--prefix", "--tail=20", "--ignore-errors",
-            "--request-timeout=30s", check=False)
+            "logs",
+            f"--selector=app.kubernetes.io/instance={NAME}",
+            "--prefix",
+            "--tail=20",
+            "--ignore-errors",
+            "--request-timeout=30s",
+            check=False,
+        )
 
     @contextlib.contextmanager
     def diagnosed(self):

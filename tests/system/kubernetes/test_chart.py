@@ -1,4 +1,5 @@
 """Checks what the Helm chart renders. No pod runs, and only the last test needs an API server."""
+
 import itertools
 import json
 import re
@@ -11,32 +12,52 @@ import programs
 
 CHART = programs.ROOT / "deploy/helm/bookstore"
 IMAGE = "--set=image.repository=registry.example:5000/bookstore"
-BUILT_IN = [IMAGE, "--set=postgres.enabled=true,postgres.image.repository=postgres,postgres.image.tag=v1",
-            "--set=operator.enabled=true"]
+BUILT_IN = [
+    IMAGE,
+    "--set=postgres.enabled=true,postgres.image.repository=postgres,postgres.image.tag=v1",
+    "--set=operator.enabled=true",
+]
 EXTERNAL = [IMAGE, f"--values={CHART}/examples/cloudnative-pg-values.yaml"]
 STATELESS = ["orchestrator", "verification", "fraud", "suggestions", "inventory", "payment"]
 CONTROLLER = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "proxy"}}}
 OPTIONS = {
-    "imagePullSecrets": [{"name": "registry"}], "secretPrefix": "other", "sampleCatalogue": True, "dnsCacheSeconds": 5,
+    "imagePullSecrets": [{"name": "registry"}],
+    "secretPrefix": "other",
+    "sampleCatalogue": True,
+    "dnsCacheSeconds": 5,
     "failurePolicy": (programs.ROOT / "data/failure_policy.json").read_text(),
     "fraudRules": (programs.ROOT / "data/fraud_rules.json").read_text(),
     "env": {"BOOKSTORE_LOG_LEVEL": "debug", "OTEL_EXPORTER_OTLP_HEADERS": {"secretKeyRef": {"name": "a", "key": "b"}}},
-    "podAnnotations": {"team": "shop"}, "nodeSelector": {"pool": "shop"},
-    "tolerations": [{"key": "pool", "operator": "Exists"}], "spread": {"zones": "DoNotSchedule"},
+    "podAnnotations": {"team": "shop"},
+    "nodeSelector": {"pool": "shop"},
+    "tolerations": [{"key": "pool", "operator": "Exists"}],
+    "spread": {"zones": "DoNotSchedule"},
     **{component: {"autoscaling": {"enabled": True}} for component in STATELESS},
-    "executor": {"replicas": 5, "storage": {"className": "fast"}, "image": {"tag": "v2"},
-                 "env": {"BOOKSTORE_SNAPSHOT_EVERY": 1000000, "BOOKSTORE_LOG_LEVEL": "warning"}},
-    "operator": {"enabled": True}, "service": {"type": "LoadBalancer", "annotations": {"internal": "true"}},
+    "executor": {
+        "replicas": 5,
+        "storage": {"className": "fast"},
+        "image": {"tag": "v2"},
+        "env": {"BOOKSTORE_SNAPSHOT_EVERY": 1000000, "BOOKSTORE_LOG_LEVEL": "warning"},
+    },
+    "operator": {"enabled": True},
+    "service": {"type": "LoadBalancer", "annotations": {"internal": "true"}},
     "ingress": {"enabled": True, "host": "shop.example", "className": "proxy", "tlsSecret": "shop-tls"},
-    "trustedProxies": ["10.244.0.0/16", "fd00::/8"], "networkPolicy": {"shopFrom": [CONTROLLER]},
-    "shopSettingsConfigMap": "shop-settings", "paymentTimeoutSeconds": 600,
+    "trustedProxies": ["10.244.0.0/16", "fd00::/8"],
+    "networkPolicy": {"shopFrom": [CONTROLLER]},
+    "shopSettingsConfigMap": "shop-settings",
+    "paymentTimeoutSeconds": 600,
     "tracing": {"endpoint": "http://collector.monitoring:4318"},
 }
 ALL_OPTIONS = [*EXTERNAL, *(f"--set-json={name}={json.dumps(value)}" for name, value in OPTIONS.items())]
-STRIPE = [*ALL_OPTIONS, "--set=stripe.enabled=true,stripe.publishableKey=pk_live_1,stripe.secretName=keys",
-          "--set=networkPolicy.stripeTo[0].ipBlock.cidr=192.0.2.0/24"]
-MAIL = ["--set=mail.smtpUrl=smtp://mail.example:587,mail.user=shop,mail.secretName=mail,mail.from=shop@example.org",
-        "--set=templatesConfigMap=templates"]
+STRIPE = [
+    *ALL_OPTIONS,
+    "--set=stripe.enabled=true,stripe.publishableKey=pk_live_1,stripe.secretName=keys",
+    "--set=networkPolicy.stripeTo[0].ipBlock.cidr=192.0.2.0/24",
+]
+MAIL = [
+    "--set=mail.smtpUrl=smtp://mail.example:587,mail.user=shop,mail.secretName=mail,mail.from=shop@example.org",
+    "--set=templatesConfigMap=templates",
+]
 
 
 class Helm:
@@ -89,23 +110,34 @@ def selects(selector, labels):
 
 def admits(objects, target, port, labels, namespace=None):
     """Evaluates the network policies for a connection from a pod with `labels`, by default in the same namespace."""
+
     def peer_matches(peer):
-        (kind, selector), = peer.items()
+        ((kind, selector),) = peer.items()
         if kind == "podSelector":
             return namespace is None and selects(selector, labels)
         return selects(selector, {"kubernetes.io/metadata.name": namespace})
 
-    policies = [each["spec"] for each in of_kind(objects, "NetworkPolicy")
-                if selects(each["spec"]["podSelector"], target["metadata"]["labels"])]
+    policies = [
+        each["spec"]
+        for each in of_kind(objects, "NetworkPolicy")
+        if selects(each["spec"]["podSelector"], target["metadata"]["labels"])
+    ]
     rules = [rule for policy in policies for rule in policy.get("ingress", [])]
-    return not policies or any((not rule.get("ports") or {"port": port} in rule["ports"])
-                               and (not rule.get("from") or any(map(peer_matches, rule["from"]))) for rule in rules)
+    return not policies or any(
+        (not rule.get("ports") or {"port": port} in rule["ports"])
+        and (not rule.get("from") or any(map(peer_matches, rule["from"])))
+        for rule in rules
+    )
 
 
 def permitted_calls():
     """Returns the pairs of caller and service in the policies that the services enforce."""
-    hosts = {"clean_up": ["verification", "fraud", "suggestions"], "transaction_verification": ["verification"],
-             "fraud_detection": ["fraud"], "order_executor": ["executor"]}
+    hosts = {
+        "clean_up": ["verification", "fraud", "suggestions"],
+        "transaction_verification": ["verification"],
+        "fraud_detection": ["fraud"],
+        "order_executor": ["executor"],
+    }
     calls = set()
     for file in programs.ROOT.glob("proto/bookstore/*/v1/*.proto"):
         package, source = file.parts[-3], file.read_text()
@@ -122,8 +154,10 @@ def test_chart_passes_strict_lint(helm, options):
     assert result.returncode == 0, result.stdout + result.stderr
 
 
-@pytest.mark.parametrize("value, url, path", [("", "https://shop.example", "/"),
-                                              ("https://shop.example/books/", "https://shop.example/books", "/books")])
+@pytest.mark.parametrize(
+    "value, url, path",
+    [("", "https://shop.example", "/"), ("https://shop.example/books/", "https://shop.example/books", "/books")],
+)
 def test_public_url_reaches_the_orchestrator_and_the_ingress(helm, value, url, path):
     objects = helm.objects(*ALL_OPTIONS, f"--set=publicUrl={value},shopName=Quill & Co: books")
     settings = variables(pods_of(objects)["orchestrator"])
@@ -136,39 +170,42 @@ def test_app_version_is_the_version_of_the_programs():
     assert yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"] == version
 
 
-@pytest.mark.parametrize("mistake, message", [
-    ("image.repository=", "image.repository is empty"),
-    ("image.repository=bookstore:v1", "/image/repository"),
-    ("database.host=", "There is no database"),
-    ("database.host=postgresql://db/bookstore", "/database/host"),
-    ("database.password=secret", "'password' not allowed"),
-    ("postgres.enabled=true", "choose one database"),
-    ("postgres.enabled=true,database.host=,database.caSecret=", "needs postgres.image.repository"),
-    *((f"executor.replicas={count}", "must be one of 3, 5") for count in (0, 1, 4, 7)),
-    ("executor.autoscaling.enabled=true", "'autoscaling' not allowed"),
-    ("payment.replica=3", "'replica' not allowed"),
-    ("payment.resources.limits.memory=512m", "/payment/resources/limits/memory"),
-    ("fraud.replicas=9,fraud.autoscaling.enabled=true", "fraud.autoscaling.maxReplicas is below"),
-    ("ingress.enabled=true", "needs ingress.host"),
-    ("ingress.enabled=true,ingress.host=shop.example", "needs trustedProxies"),
-    ("ingress.enabled=true,ingress.host=shop.example,trustedProxies={10.0.0.0/8}", "without TLS"),
-    ("trustedProxies={10.0.0.0/99}", "/trustedProxies/0"),
-    ("env.BOOKSTORE_LISTEN=0.0.0.0:1", "Remove BOOKSTORE_LISTEN"),
-    ("fraud.env.BOOKSTORE_SHUTDOWN_DELAY=5m", "Remove BOOKSTORE_SHUTDOWN_DELAY"),
-    ("payment.replicas=0,payment.autoscaling.enabled=true", "needs a minimum"),
-    ("failurePolicy=\\{oops", "failurePolicy is not a JSON object"),
-    ("trustedProxies={0.0.0.0/0}", "/trustedProxies/0"),
-    ("failurePolicy=policy.json", "/failurePolicy"),
-    ("mail.user=shop", "set mail.smtpUrl"),
-    ("mail.smtpUrl=smtp://shop:secret@mail.example", "the password belongs in a Secret"),
-    ("mail.smtpUrl=smtp://mail.example,mail.user=shop", "need each other"),
-    ("mail.smtpUrl=smtp://mail.example", "set publicUrl"),
-    ("stripe.publishableKey=pk_test_1", "set stripe.enabled=true"),
-    ("stripe.enabled=true,stripe.publishableKey=sk_test_1", "must start with pk_test_"),
-    ("stripe.enabled=true,stripe.publishableKey=pk_test_1", "needs stripe.secretName"),
-    ("stripe.enabled=true,stripe.publishableKey=pk_live_1,stripe.secretName=keys", "set shopSettingsConfigMap"),
-    ("tracing.sampleRatio=10", "/tracing/sampleRatio"),
-])
+@pytest.mark.parametrize(
+    "mistake, message",
+    [
+        ("image.repository=", "image.repository is empty"),
+        ("image.repository=bookstore:v1", "/image/repository"),
+        ("database.host=", "There is no database"),
+        ("database.host=postgresql://db/bookstore", "/database/host"),
+        ("database.password=secret", "'password' not allowed"),
+        ("postgres.enabled=true", "choose one database"),
+        ("postgres.enabled=true,database.host=,database.caSecret=", "needs postgres.image.repository"),
+        *((f"executor.replicas={count}", "must be one of 3, 5") for count in (0, 1, 4, 7)),
+        ("executor.autoscaling.enabled=true", "'autoscaling' not allowed"),
+        ("payment.replica=3", "'replica' not allowed"),
+        ("payment.resources.limits.memory=512m", "/payment/resources/limits/memory"),
+        ("fraud.replicas=9,fraud.autoscaling.enabled=true", "fraud.autoscaling.maxReplicas is below"),
+        ("ingress.enabled=true", "needs ingress.host"),
+        ("ingress.enabled=true,ingress.host=shop.example", "needs trustedProxies"),
+        ("ingress.enabled=true,ingress.host=shop.example,trustedProxies={10.0.0.0/8}", "without TLS"),
+        ("trustedProxies={10.0.0.0/99}", "/trustedProxies/0"),
+        ("env.BOOKSTORE_LISTEN=0.0.0.0:1", "Remove BOOKSTORE_LISTEN"),
+        ("fraud.env.BOOKSTORE_SHUTDOWN_DELAY=5m", "Remove BOOKSTORE_SHUTDOWN_DELAY"),
+        ("payment.replicas=0,payment.autoscaling.enabled=true", "needs a minimum"),
+        ("failurePolicy=\\{oops", "failurePolicy is not a JSON object"),
+        ("trustedProxies={0.0.0.0/0}", "/trustedProxies/0"),
+        ("failurePolicy=policy.json", "/failurePolicy"),
+        ("mail.user=shop", "set mail.smtpUrl"),
+        ("mail.smtpUrl=smtp://shop:secret@mail.example", "the password belongs in a Secret"),
+        ("mail.smtpUrl=smtp://mail.example,mail.user=shop", "need each other"),
+        ("mail.smtpUrl=smtp://mail.example", "set publicUrl"),
+        ("stripe.publishableKey=pk_test_1", "set stripe.enabled=true"),
+        ("stripe.enabled=true,stripe.publishableKey=sk_test_1", "must start with pk_test_"),
+        ("stripe.enabled=true,stripe.publishableKey=pk_test_1", "needs stripe.secretName"),
+        ("stripe.enabled=true,stripe.publishableKey=pk_live_1,stripe.secretName=keys", "set shopSettingsConfigMap"),
+        ("tracing.sampleRatio=10", "/tracing/sampleRatio"),
+    ],
+)
 def test_mistake_in_the_values_is_rejected_and_named(helm, mistake, message):
     result = helm.run("template", "shop", CHART, *EXTERNAL, f"--set={mistake}")
     assert result.returncode != 0
@@ -213,8 +250,12 @@ def test_service_gets_only_its_own_secret_and_database_role(helm):
 def test_each_stripe_secret_reaches_one_service_and_the_payment_pods_share_the_rate_limit(helm):
     objects = helm.objects(*STRIPE)
     pods = pods_of(objects)
-    mounted = {name: [item["key"] for item in volume["secret"]["items"]] for name, pod in pods.items()
-               for volume in pod["spec"]["volumes"] if volume.get("secret", {}).get("secretName") == "keys"}
+    mounted = {
+        name: [item["key"] for item in volume["secret"]["items"]]
+        for name, pod in pods.items()
+        for volume in pod["spec"]["volumes"]
+        if volume.get("secret", {}).get("secretName") == "keys"
+    }
     assert mounted == {"payment": ["secret.key"], "orchestrator": ["webhook.secret"]}
     assert variables(pods["payment"])["BOOKSTORE_STRIPE_REQUESTS_PER_SECOND"] == str(80 // 3)
     assert "test" not in pods
@@ -226,8 +267,9 @@ def test_each_stripe_secret_reaches_one_service_and_the_payment_pods_share_the_r
 def test_smtp_password_and_templates_reach_only_the_orchestrator(helm):
     pods = helm.pods(*STRIPE, *MAIL)
     for wanted in ("mail", "templates"):
-        assert [name for name, pod in pods.items()
-                if wanted in [volume["name"] for volume in pod["spec"]["volumes"]]] == ["orchestrator"]
+        assert [
+            name for name, pod in pods.items() if wanted in [volume["name"] for volume in pod["spec"]["volumes"]]
+        ] == ["orchestrator"]
 
 
 def test_every_variable_is_an_option_of_its_service(helm):
@@ -265,24 +307,34 @@ def test_network_policies_admit_exactly_the_permitted_callers(helm):
     pairs |= {(name, "postgres") for name, pod in pods.items() if "BOOKSTORE_DATABASE" in variables(pod)}
     ports = {port for pod in pods.values() for port in port_numbers(pod)}
 
-    admitted = {(caller, target, port) for caller, target, port in itertools.product(pods, pods, ports)
-                if admits(objects, pods[target], port, pods[caller]["metadata"]["labels"])}
+    admitted = {
+        (caller, target, port)
+        for caller, target, port in itertools.product(pods, pods, ports)
+        if admits(objects, pods[target], port, pods[caller]["metadata"]["labels"])
+    }
     assert admitted == {(caller, target, port_numbers(pods[target])[0]) for caller, target in pairs}
 
 
-@pytest.mark.parametrize("shop_from, namespace, expected", [
-    ([], "other", {8080}),
-    ([CONTROLLER], "other", set()),
-    ([CONTROLLER], None, set()),
-    ([CONTROLLER], "proxy", {8080}),
-    ([CONTROLLER], "monitoring", {9080, 8101, 8102, 8103, 8104, 8105, 8201}),
-])
+@pytest.mark.parametrize(
+    "shop_from, namespace, expected",
+    [
+        ([], "other", {8080}),
+        ([CONTROLLER], "other", set()),
+        ([CONTROLLER], None, set()),
+        ([CONTROLLER], "proxy", {8080}),
+        ([CONTROLLER], "monitoring", {9080, 8101, 8102, 8103, 8104, 8105, 8201}),
+    ],
+)
 def test_network_policies_limit_other_pods_to_the_shop_or_the_metrics(helm, shop_from, namespace, expected):
     objects = helm.objects(*BUILT_IN, f"--set-json=networkPolicy.shopFrom={json.dumps(shop_from)}")
     pods = pods_of(objects)
     other_release = pods["executor"]["metadata"]["labels"] | {"app.kubernetes.io/instance": "other"}
-    assert expected == {port for pod in pods.values() for port in port_numbers(pod)
-                        if admits(objects, pod, port, other_release, namespace)}
+    assert expected == {
+        port
+        for pod in pods.values()
+        for port in port_numbers(pod)
+        if admits(objects, pod, port, other_release, namespace)
+    }
 
 
 @pytest.mark.parametrize("options", [BUILT_IN, ALL_OPTIONS], ids=["built_in", "all_options"])

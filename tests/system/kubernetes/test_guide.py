@@ -1,4 +1,5 @@
 """Runs the commands of docs/deploy/kubernetes.md as written, in the order of the page."""
+
 import contextlib
 import json
 import os
@@ -37,9 +38,13 @@ class Guide:
         (folder / "kubeconfig").write_text(cluster.kubectl("config", "view", "--flatten"))
         (folder / "podman").write_text('#!/bin/sh\necho "$@"\n')
         (folder / "podman").chmod(0o755)
-        self._environment = {**cluster.environment, **VARIABLES, "NAMESPACE": namespace,
-                             "KUBECONFIG": str(folder / "kubeconfig"),
-                             "PATH": f"{folder}:{ROOT / 'build/release/bin'}:{cluster.environment['PATH']}"}
+        self._environment = {
+            **cluster.environment,
+            **VARIABLES,
+            "NAMESPACE": namespace,
+            "KUBECONFIG": str(folder / "kubeconfig"),
+            "PATH": f"{folder}:{ROOT / 'build/release/bin'}:{cluster.environment['PATH']}",
+        }
 
     def run(self, heading):
         """Runs the next block, which must be under `heading`, and returns its output. Ends its background jobs."""
@@ -47,8 +52,15 @@ class Guide:
         assert actual == heading
         started = time.monotonic()
         with tempfile.TemporaryFile("w+") as log, self.release.cluster.network():
-            shell = subprocess.Popen(["bash", "-euo", "pipefail", "-c", block], cwd=self.folder, env=self._environment,
-                                     stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+            shell = subprocess.Popen(
+                ["bash", "-euo", "pipefail", "-c", block],
+                cwd=self.folder,
+                env=self._environment,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+            )
             try:
                 shell.wait(timeout=900)
             finally:

@@ -1,4 +1,5 @@
 """The measurement on which the scenarios' time limit depends."""
+
 from load import Checkout, seconds_until_sales_resume
 
 

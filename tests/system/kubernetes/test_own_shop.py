@@ -1,4 +1,5 @@
 """Runs the chart with an owner's settings, templates, Stripe keys and mail server."""
+
 import contextlib
 import json
 import pathlib
@@ -49,6 +50,10 @@ def test_shop_with_own_settings_sells_through_stripe_and_sends_mail(cluster, nam
         assert (mail["Subject"], mail["From"]["Address"]) == ("News from Quill", "orders@quill.example")
 
         shop.rename_seller("Quill and Daughters")
-        release.kubectl("patch", "configmap/shop-settings", "--patch",
-                        json.dumps({"data": {"shop.toml": (shop.settings / "shop.toml").read_text()}}))
+        release.kubectl(
+            "patch",
+            "configmap/shop-settings",
+            "--patch",
+            json.dumps({"data": {"shop.toml": (shop.settings / "shop.toml").read_text()}}),
+        )
         shop.wait_for_seller(orchestrator)

@@ -1,4 +1,5 @@
 """Failures and maintenance on three nodes. The scenarios share one installation, and each runs under load."""
+
 import contextlib
 import json
 import time
@@ -36,15 +37,18 @@ def earlier_checkouts():
 @pytest.fixture
 def report(capsys):
     """Prints a figure even if the test passes."""
+
     def write(text):
         with capsys.disabled():
             print(f"\n    {text}", end=" ", flush=True)
+
     return write
 
 
 @pytest.fixture
 def under_load(release, earlier_checkouts, report):
     """Runs a block under load. Then the same Raft cluster must be complete, and every order sold exactly once."""
+
     @contextlib.contextmanager
     def run():
         with release.diagnosed():
@@ -58,10 +62,12 @@ def under_load(release, earlier_checkouts, report):
             report(load.summary())
             status = release.raft_status()
             assert status["cluster_id"] == cluster_id
-            assert sorted(member["role"] for member in status["members"]) == ["follower", "follower", "leader"], \
+            assert sorted(member["role"] for member in status["members"]) == ["follower", "follower", "leader"], (
                 json.dumps(status)
+            )
             release.check_orders(earlier_checkouts + load.checkouts)
         earlier_checkouts.extend(load.checkouts)
+
     return run
 
 
@@ -90,8 +96,12 @@ def restarted(pods):
 
 def assert_token_is_valid(release, checkout):
     """Customer tokens are signed with the platform key, so this fails if that key has changed."""
-    order = release.request(release.address, "GET", f"/v1/orders/{checkout.order_id}",
-                            headers={"Authorization": f"Bearer {checkout.customer_token}"})
+    order = release.request(
+        release.address,
+        "GET",
+        f"/v1/orders/{checkout.order_id}",
+        headers={"Authorization": f"Bearer {checkout.customer_token}"},
+    )
     assert json.loads(order)["lines"]
 
 
@@ -105,9 +115,10 @@ def test_first_installation_sells_without_restarts_or_privileges(release, under_
         release.helm("test", NAME)
         roles = dict(release.sql("SELECT rolname, rolsuper FROM pg_roles WHERE rolname LIKE 'bookstore%'"))
         assert {"bookstore", "bookstore_payment"} <= set(roles) and set(roles.values()) == {"f"}
-        connected = release.sql("SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = 'bookstore' "
-                                "AND usename IS NOT NULL")
-        assert {name for name, in connected} <= set(roles)
+        connected = release.sql(
+            "SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = 'bookstore' AND usename IS NOT NULL"
+        )
+        assert {name for (name,) in connected} <= set(roles)
 
 
 def test_two_replicas_each_serve_30_percent_of_the_calls(release, under_load, report):
@@ -125,8 +136,10 @@ def test_upgrade_and_rollback_replace_all_pods_with_few_retries(release, cluster
     """Every service gets new addresses while DNS still returns the old ones. The platform key must not change."""
     new_image = images.bookstore.replace(":test", ":next")
     cluster.tag(images.bookstore, new_image)
-    steps = [("upgrade", lambda: release.upgrade("image.tag=next"), new_image),
-             ("rollback", release.roll_back, images.bookstore)]
+    steps = [
+        ("upgrade", lambda: release.upgrade("image.tag=next"), new_image),
+        ("rollback", release.roll_back, images.bookstore),
+    ]
     shares = []
     for name, change, image in steps:
         with under_load() as load:
@@ -148,15 +161,19 @@ def test_sales_resume_within_15_seconds_after_a_node_fails(release, cluster, und
     with under_load() as load:
         # Otherwise a replica that the previous scenario started could still be missing from the DNS cache.
         wait_for(release.is_available, "all replicas to be available", interval_seconds=2)
-        release.make_leader(next(member for member in MEMBERS
-                                 if (release.executor(member).node == node_name) == has_leader))
+        release.make_leader(
+            next(member for member in MEMBERS if (release.executor(member).node == node_name) == has_leader)
+        )
         wait_for_sales(load)
         report("lost: " + ", ".join(pod.component for pod in release.pods() if pod.node == node_name))
         failed = time.monotonic()
         try:
             cluster.kill_node(node)
-            wait_for(lambda: all(pod.ready and pod.node != node_name for pod in release.pods(*STATELESS)),
-                     "the replacement of the node's pods", interval_seconds=2)
+            wait_for(
+                lambda: all(pod.ready and pod.node != node_name for pod in release.pods(*STATELESS)),
+                "the replacement of the node's pods",
+                interval_seconds=2,
+            )
         finally:
             returned = time.monotonic()
             cluster.start_node(node)
@@ -173,8 +190,11 @@ def test_broken_image_replaces_one_executor_at_most_and_is_rolled_back(release, 
         # With image.tag, the hook would fail before any pod is replaced.
         release.upgrade(*(f"{component}.image.tag=broken" for component in [*STATELESS, "executor"]), wait=False)
         try:
-            wait_for(lambda: any(pod.restarts >= 2 and pod.image == broken_image for pod in release.pods("executor")),
-                     "the executor's crash loop", interval_seconds=2)
+            wait_for(
+                lambda: any(pod.restarts >= 2 and pod.image == broken_image for pod in release.pods("executor")),
+                "the executor's crash loop",
+                interval_seconds=2,
+            )
             wait_for_sales(load)
             assert others <= uids(release.pods())
         finally:
@@ -203,6 +223,7 @@ def test_rolling_restart_waits_until_the_restarted_member_has_caught_up(release,
 
 def test_each_executor_in_turn_rejoins_with_an_empty_volume(release, under_load, report):
     """Member 1, which bootstrapped the cluster, is the leader when it loses its volume."""
+
     def volume(member):
         return release.kubectl("get", f"pvc/data-{NAME}-executor-{member}", "--output=jsonpath={.spec.volumeName}")
 
@@ -239,7 +260,8 @@ def assert_executors(release, count):
     status = release.raft_status()
     assert status["quorum"] == count // 2 + 1
     assert [(member["id"], member["role"] in ("leader", "follower")) for member in status["members"]] == [
-        (member + 1, True) for member in range(count)], json.dumps(status)
+        (member + 1, True) for member in range(count)
+    ], json.dumps(status)
     wait_for(lambda: allowed_evictions(release) == 1, "the disruption budget")
 
 
@@ -251,8 +273,10 @@ def allowed_evictions(release):
 def test_executors_grow_to_five_and_shrink_to_three_by_upgrade_and_rollback(release, under_load):
     """Members 4 and 5 first start empty, and later on their old volumes. One of them leads when they are removed."""
     with under_load() as load:
-        for grow, leader, shrink in [(lambda: release.upgrade("executor.replicas=5"), 5, release.upgrade),
-                                     (release.roll_back, 4, release.roll_back)]:
+        for grow, leader, shrink in [
+            (lambda: release.upgrade("executor.replicas=5"), 5, release.upgrade),
+            (release.roll_back, 4, release.roll_back),
+        ]:
             grow()
             assert_executors(release, 5)
             release.make_leader(leader)
@@ -288,10 +312,17 @@ def test_executors_keep_their_quorum_despite_mistakes_in_resizing(release, clust
 
 def test_each_node_can_be_drained_but_not_two_at_once(release, cluster, under_load):
     """The built-in PostgreSQL stays on its node, as an external database would."""
+
     def drain(node, selector, timeout):
-        return cluster.run("kubectl", "drain", node.name, "--delete-emptydir-data", f"--timeout={timeout}",
-                           f"--pod-selector=app.kubernetes.io/instance={NAME},app.kubernetes.io/component{selector}",
-                           check=False)
+        return cluster.run(
+            "kubectl",
+            "drain",
+            node.name,
+            "--delete-emptydir-data",
+            f"--timeout={timeout}",
+            f"--pod-selector=app.kubernetes.io/instance={NAME},app.kubernetes.io/component{selector}",
+            check=False,
+        )
 
     with under_load():
         for node, second in zip(cluster.nodes, cluster.nodes[1:] + cluster.nodes[:1]):

@@ -1,4 +1,5 @@
 """The chart on a cluster of one node."""
+
 import pytest
 
 from load import Load

@@ -3,6 +3,7 @@
 The folders are in memory, where they outlive a killed node. On the host's one disk, each pod that starts or ends on any
 node would delay the fsync calls of all executors and of PostgreSQL at the same time.
 """
+
 import json
 import pathlib
 import shutil
@@ -11,9 +12,11 @@ import zlib
 
 AVAILABLE_PER_NODE = 12
 STORAGE_CLASS = {
-    "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass",
+    "apiVersion": "storage.k8s.io/v1",
+    "kind": "StorageClass",
     "metadata": {"name": "node-disk", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}},
-    "provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "WaitForFirstConsumer",
+    "provisioner": "kubernetes.io/no-provisioner",
+    "volumeBindingMode": "WaitForFirstConsumer",
 }
 
 
@@ -26,16 +29,26 @@ def create_volume(folder, node):
     name = f"{node.name}-{uuid.uuid4().hex[:8]}"
     (folder / name).mkdir()
     on_node = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node.name]}]}
-    return {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": name},
-            "spec": {"storageClassName": "node-disk", "accessModes": ["ReadWriteOnce"],
-                     "capacity": {"storage": "100Gi"}, "local": {"path": str(folder / name)},
-                     "nodeAffinity": {"required": {"nodeSelectorTerms": [on_node]}}}}
+    return {
+        "apiVersion": "v1",
+        "kind": "PersistentVolume",
+        "metadata": {"name": name},
+        "spec": {
+            "storageClassName": "node-disk",
+            "accessModes": ["ReadWriteOnce"],
+            "capacity": {"storage": "100Gi"},
+            "local": {"path": str(folder / name)},
+            "nodeAffinity": {"required": {"nodeSelectorTerms": [on_node]}},
+        },
+    }
 
 
 def restock(cluster):
     """Deletes the volumes whose claims were deleted, and adds empty ones."""
-    phases = {volume["metadata"]["name"]: volume["status"]["phase"]
-              for volume in cluster.get("/api/v1/persistentvolumes")["items"]}
+    phases = {
+        volume["metadata"]["name"]: volume["status"]["phase"]
+        for volume in cluster.get("/api/v1/persistentvolumes")["items"]
+    }
     if released := [name for name, phase in phases.items() if phase == "Released"]:
         cluster.kubectl("delete", "persistentvolume", "--wait=false", *released)
     folder = folder_of(cluster)

@@ -1,4 +1,5 @@
 """Polling with a deadline."""
+
 import time
 
 

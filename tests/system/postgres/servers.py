@@ -1,4 +1,5 @@
 """PostgreSQL servers from conda-forge that resemble a small managed plan, and a shop that uses them."""
+
 import os
 import shutil
 import socket
@@ -26,8 +27,21 @@ def install(version, prefix):
     """Installs a server with its clients and pgvector, and returns the folder of the programs."""
     if not shutil.which("micromamba"):
         pytest.fail("PostgreSQL is installed from conda-forge; put micromamba on the PATH (tests/README.md)", False)
-    subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", prefix, "--override-channels",
-                    "--channel", "conda-forge", *PACKAGES[version]], check=True)
+    subprocess.run(
+        [
+            "micromamba",
+            "create",
+            "--yes",
+            "--quiet",
+            "--prefix",
+            prefix,
+            "--override-channels",
+            "--channel",
+            "conda-forge",
+            *PACKAGES[version],
+        ],
+        check=True,
+    )
     if version == 15:
         subprocess.run(["bash", "-ec", BUILD_PGVECTOR], cwd=ROOT, env={**os.environ, "ROOT": str(prefix)}, check=True)
     return prefix / "bin"
@@ -45,19 +59,48 @@ class Server:
         self.programs, self.folder, self.data, self.port = programs, folder, folder / "data", free_port()
         if SERVER_USER:
             shutil.chown(folder, **SERVER_USER)
-        self.run("initdb", self.data, "--username=postgres", "--encoding=UTF8", "--locale=C.UTF-8", "--auth=trust",
-                 "--data-checksums", "--no-sync")
-        self.run(shutil.which("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost",
-                 "-keyout", "server.key", "-out", "server.crt")
+        self.run(
+            "initdb",
+            self.data,
+            "--username=postgres",
+            "--encoding=UTF8",
+            "--locale=C.UTF-8",
+            "--auth=trust",
+            "--data-checksums",
+            "--no-sync",
+        )
+        self.run(
+            shutil.which("openssl"),
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            "/CN=localhost",
+            "-keyout",
+            "server.key",
+            "-out",
+            "server.crt",
+        )
         (self.data / "pg_hba.conf").write_text("local all,replication all trust\nhostssl all all all scram-sha-256\n")
         with open(self.data / "postgresql.conf", "a") as settings:
-            settings.write(f"max_connections = 25\nunix_socket_directories = '{folder}'\nssl = on\n"
-                           f"ssl_key_file = '{folder}/server.key'\nssl_cert_file = '{folder}/server.crt'\n"
-                           "unix_socket_permissions = 0700\n")
+            settings.write(
+                f"max_connections = 25\nunix_socket_directories = '{folder}'\nssl = on\n"
+                f"ssl_key_file = '{folder}/server.key'\nssl_cert_file = '{folder}/server.crt'\n"
+                "unix_socket_permissions = 0700\n"
+            )
 
     def run(self, program, *arguments, **options):
-        return subprocess.run([self.programs / program, *map(str, arguments)], cwd=self.folder, check=True,
-                              timeout=600, env={**os.environ, "HOME": str(self.folder)}, **SERVER_USER, **options)
+        return subprocess.run(
+            [self.programs / program, *map(str, arguments)],
+            cwd=self.folder,
+            check=True,
+            timeout=600,
+            env={**os.environ, "HOME": str(self.folder)},
+            **SERVER_USER,
+            **options,
+        )
 
     def start(self):
         self.run("pg_ctl", "start", "-D", self.data, "-l", self.folder / "log", "-o", f"-p {self.port}")
@@ -71,8 +114,10 @@ class Server:
         return f"host={self.folder} port={self.port} user=postgres dbname={database}"
 
     def url(self, name):
-        return (f"postgresql://{name}:secret@localhost:{self.port}/{name}"
-                f"?sslmode=verify-full&sslrootcert={self.folder}/server.crt")
+        return (
+            f"postgresql://{name}:secret@localhost:{self.port}/{name}"
+            f"?sslmode=verify-full&sslrootcert={self.folder}/server.crt"
+        )
 
     def create(self, options=""):
         """Creates a database with pgvector and an owner of the same name, and returns that name."""
@@ -111,8 +156,14 @@ class ExternalShop(SupervisedShop):
         return list(map(str, [BIN / "bookstore", *words, *options, "--accept-pgvector", self.accepted]))
 
     def migrate(self, url=None, exits=(0,)):
-        return self.run("migrate", "--database", url or self.database, "--role-passwords",
-                        self.folder / "secrets" / "database", exits=exits)
+        return self.run(
+            "migrate",
+            "--database",
+            url or self.database,
+            "--role-passwords",
+            self.folder / "secrets" / "database",
+            exits=exits,
+        )
 
     def up(self, url=None, exits=(0,)):
         return super().up("--database", url or self.database, "--model", ROOT / ".cache" / "model", exits=exits)

@@ -1,4 +1,5 @@
 """The shop on the oldest and the newest supported PostgreSQL, on unusual configurations, and after a move."""
+
 import contextlib
 import functools
 import pathlib
@@ -37,6 +38,7 @@ def new_server(programs, stack):
         server = Server(programs(version), public_folder(stack))
         stack.callback(server.stop)
         return server
+
     return create
 
 
@@ -44,7 +46,8 @@ def new_server(programs, stack):
 def new_shop(new_server):
     with contextlib.ExitStack() as shops:
         yield lambda version=18, options="": shops.enter_context(
-            contextlib.closing(ExternalShop(new_server(version).start(), options)))
+            contextlib.closing(ExternalShop(new_server(version).start(), options))
+        )
 
 
 def sell(shop, buyer):
@@ -62,8 +65,17 @@ def back_up_and_restore(shop, prepare="SELECT"):
     shop.down()
     key, shop.state, shop.name = shop.state / "platform.key", shop.folder / "restored", shop.server.create()
     shop.as_superuser(prepare)
-    shop.run("restore", shop.folder / "backup", "--database", shop.database, "--key", key, "--new-cluster",
-             "--take-over", "--yes")
+    shop.run(
+        "restore",
+        shop.folder / "backup",
+        "--database",
+        shop.database,
+        "--key",
+        key,
+        "--new-cluster",
+        "--take-over",
+        "--yes",
+    )
     shop.up()
     assert shop.completed() == before
     sell(shop, "after-restore")
@@ -98,8 +110,16 @@ def move(shop, new, tool):
         new.run("psql", "-Xq", new.admin(), input=script, stdout=subprocess.DEVNULL)
     else:
         new.start().run(tool, "-Fc", "-f", "shop.dump", old.url(shop.name))
-        new.run("pg_restore", "-1", "--no-owner", "--no-privileges", "--no-comments", "-d", new.url(new.create()),
-                "shop.dump")
+        new.run(
+            "pg_restore",
+            "-1",
+            "--no-owner",
+            "--no-privileges",
+            "--no-comments",
+            "-d",
+            new.url(new.create()),
+            "shop.dump",
+        )
 
 
 @pytest.mark.parametrize("version", [15, 18])
@@ -142,11 +162,22 @@ def test_upgraded_roles_need_a_grant_only_for_a_new_password(new_shop, new_serve
 
 
 UNUSUAL_DEFAULTS = {
-    "DateStyle": "German", "IntervalStyle": "sql_standard", "TimeZone": "Pacific/Chatham", "bytea_output": "escape",
-    "extra_float_digits": -10, "client_encoding": "LATIN1", "default_transaction_isolation": "serializable",
-    "search_path": "extensions", "quote_all_identifiers": "on", "synchronous_commit": "off", "lock_timeout": "1ms",
-    "statement_timeout": "2s", "transaction_timeout": "2s", "idle_session_timeout": "2s",
-    "idle_in_transaction_session_timeout": "1s"}
+    "DateStyle": "German",
+    "IntervalStyle": "sql_standard",
+    "TimeZone": "Pacific/Chatham",
+    "bytea_output": "escape",
+    "extra_float_digits": -10,
+    "client_encoding": "LATIN1",
+    "default_transaction_isolation": "serializable",
+    "search_path": "extensions",
+    "quote_all_identifiers": "on",
+    "synchronous_commit": "off",
+    "lock_timeout": "1ms",
+    "statement_timeout": "2s",
+    "transaction_timeout": "2s",
+    "idle_session_timeout": "2s",
+    "idle_in_transaction_session_timeout": "1s",
+}
 MANAGED_DATABASE = """
     CREATE SCHEMA extensions; CREATE EXTENSION pg_stat_statements SCHEMA extensions; CREATE EXTENSION pg_buffercache;
     REVOKE ALL ON SCHEMA public FROM PUBLIC; REVOKE ALL ON DATABASE {name} FROM PUBLIC;
@@ -154,8 +185,11 @@ MANAGED_DATABASE = """
 """ + "".join(f"ALTER DATABASE {{name}} SET {name} = '{value}';" for name, value in UNUSUAL_DEFAULTS.items())
 
 
-@pytest.mark.parametrize("locale, warns", [("LOCALE_PROVIDER icu ICU_LOCALE 'en-u-ka-shifted'", False),
-                                           ("LOCALE 'C'", True)], ids=["icu", "c"])
+@pytest.mark.parametrize(
+    "locale, warns",
+    [("LOCALE_PROVIDER icu ICU_LOCALE 'en-u-ka-shifted'", False), ("LOCALE 'C'", True)],
+    ids=["icu", "c"],
+)
 def test_shop_works_with_unusual_defaults(new_shop, locale, warns):
     shop = new_shop(options=locale)
     shop.as_superuser(MANAGED_DATABASE)
@@ -165,28 +199,36 @@ def test_shop_works_with_unusual_defaults(new_shop, locale, warns):
     back_up_and_restore(shop, MANAGED_DATABASE)
 
 
-@pytest.mark.parametrize("options, change, expected", [
-    ("ENCODING 'LATIN1' LOCALE 'C'", "SELECT", "not UTF8"),
-    ("ENCODING 'SQL_ASCII' LOCALE 'C'", "SELECT", "not UTF8"),
-    ("LOCALE_PROVIDER icu ICU_LOCALE 'tr'", "SELECT", "I to i"),
-    ("LOCALE_PROVIDER icu ICU_LOCALE 'cs'", "SELECT", "does not sort"),
-    ("LOCALE_PROVIDER icu ICU_LOCALE 'en-u-kn'", "SELECT", "does not sort"),
-    ("CONNECTION LIMIT 10", "SELECT", "only 10"),
-    ("", "ALTER ROLE {name} CONNECTION LIMIT 10", "only 10"),
-    ("", "CREATE SCHEMA payment", "another application"),
-    ("", "DROP SCHEMA public CASCADE", "CREATE SCHEMA public")])
+@pytest.mark.parametrize(
+    "options, change, expected",
+    [
+        ("ENCODING 'LATIN1' LOCALE 'C'", "SELECT", "not UTF8"),
+        ("ENCODING 'SQL_ASCII' LOCALE 'C'", "SELECT", "not UTF8"),
+        ("LOCALE_PROVIDER icu ICU_LOCALE 'tr'", "SELECT", "I to i"),
+        ("LOCALE_PROVIDER icu ICU_LOCALE 'cs'", "SELECT", "does not sort"),
+        ("LOCALE_PROVIDER icu ICU_LOCALE 'en-u-kn'", "SELECT", "does not sort"),
+        ("CONNECTION LIMIT 10", "SELECT", "only 10"),
+        ("", "ALTER ROLE {name} CONNECTION LIMIT 10", "only 10"),
+        ("", "CREATE SCHEMA payment", "another application"),
+        ("", "DROP SCHEMA public CASCADE", "CREATE SCHEMA public"),
+    ],
+)
 def test_unsuitable_database_is_refused(new_shop, options, change, expected):
     shop = new_shop(options=options)
     shop.as_superuser(change)
     assert expected in refusal(shop)
 
 
-@pytest.mark.parametrize("change", [
-    "DROP EXTENSION vector",
-    "CREATE SCHEMA other; ALTER EXTENSION vector SET SCHEMA other; CREATE EXTENSION unaccent SCHEMA other",
-    "ALTER DATABASE {name} OWNER TO postgres; REVOKE ALL ON SCHEMA public FROM PUBLIC",
-    "ALTER SYSTEM SET standard_conforming_strings = off",
-    "ALTER SYSTEM SET fsync = off"])
+@pytest.mark.parametrize(
+    "change",
+    [
+        "DROP EXTENSION vector",
+        "CREATE SCHEMA other; ALTER EXTENSION vector SET SCHEMA other; CREATE EXTENSION unaccent SCHEMA other",
+        "ALTER DATABASE {name} OWNER TO postgres; REVOKE ALL ON SCHEMA public FROM PUBLIC",
+        "ALTER SYSTEM SET standard_conforming_strings = off",
+        "ALTER SYSTEM SET fsync = off",
+    ],
+)
 def test_printed_remedy_makes_the_database_suitable(new_shop, change):
     shop = new_shop()
     shop.as_superuser(change)
@@ -238,15 +280,20 @@ def test_owner_without_createrole_sells_and_later_changes_are_reported(new_shop,
     assert "SET SCHEMA public" in shop.run("backup", "--quick", shop.folder / "backup", exits=(1,))
 
 
-@pytest.mark.parametrize("mode, round_robin", [("session", 0), ("transaction", 0), ("transaction", 1), ("statement", 0)])
+@pytest.mark.parametrize(
+    "mode, round_robin", [("session", 0), ("transaction", 0), ("transaction", 1), ("statement", 0)]
+)
 def test_pooler_is_accepted_only_in_session_mode(new_shop, stack, mode, round_robin):
     shop, port = new_shop(), free_port()
     settings = shop.server.folder / "pgbouncer.ini"
-    settings.write_text(f"[databases]\n{shop.name} = host={shop.server.folder} port={shop.server.port} user={shop.name}\n"
-                        f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\nauth_type = any\n"
-                        f"pool_mode = {mode}\nserver_round_robin = {round_robin}\nmin_pool_size = 2\n")
-    pooler = stack.enter_context(subprocess.Popen([shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", settings],
-                                                  **SERVER_USER))
+    settings.write_text(
+        f"[databases]\n{shop.name} = host={shop.server.folder} port={shop.server.port} user={shop.name}\n"
+        f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\nauth_type = any\n"
+        f"pool_mode = {mode}\nserver_round_robin = {round_robin}\nmin_pool_size = 2\n"
+    )
+    pooler = stack.enter_context(
+        subprocess.Popen([shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", settings], **SERVER_USER)
+    )
     stack.callback(pooler.kill)
     url = f"postgresql://{shop.name}@127.0.0.1:{port}/{shop.name}"
     wait_for(lambda: subprocess.run(["psql", url, "-Xqc", "SELECT"]).returncode == 0, "the pooler")

@@ -1,4 +1,5 @@
 """The data sets that are not part of this repository."""
+
 import os
 import pathlib
 
@@ -10,13 +11,18 @@ DATA = pathlib.Path(os.environ.get("BOOKSTORE_RANKING_DATA") or ROOT.parent / "s
 
 
 def _needs(source, *files):
-    return pytest.mark.skipif(not all((DATA / file).exists() for file in files), reason=(
-        f"set BOOKSTORE_RANKING_DATA to a folder with {' and '.join(files)}, made from {source}; "
-        "see tests/README.md#outside-data"))
+    return pytest.mark.skipif(
+        not all((DATA / file).exists() for file in files),
+        reason=(
+            f"set BOOKSTORE_RANKING_DATA to a folder with {' and '.join(files)}, made from {source}; "
+            "see tests/README.md#outside-data"
+        ),
+    )
 
 
-needs_goodbooks = _needs("https://github.com/zygmuntz/goodbooks-10k",
-                         "goodbooks-books.csv.gz", "goodbooks-events.csv.gz")
+needs_goodbooks = _needs(
+    "https://github.com/zygmuntz/goodbooks-10k", "goodbooks-books.csv.gz", "goodbooks-events.csv.gz"
+)
 needs_retail = _needs("https://doi.org/10.24432/C5BW33", "retail-items.csv.gz", "retail-orders.csv.gz")
 needs_handbook = _needs("https://github.com/Fraud-Detection-Handbook/simulated-data-raw", "handbook.csv.gz")
 needs_queries = _needs("your own queries in the format of bench/search/multilingual.tsv", "queries.tsv")

@@ -1,4 +1,5 @@
 """The quality of the recommendations on real histories, and the commands of docs/recommendations.md."""
+
 import json
 import re
 import shlex
@@ -22,16 +23,24 @@ def documented(heading):
 
 
 def run(shop, *words):
-    return subprocess.run([*bookstore_command(), *map(str, words), "--state", shop.state], capture_output=True, text=True)
+    return subprocess.run(
+        [*bookstore_command(), *map(str, words), "--state", shop.state], capture_output=True, text=True
+    )
 
 
-@pytest.mark.parametrize("command, ndcg_min, coverage_min", [
-    pytest.param(0, 0.18, 0.25, id="books", marks=needs_goodbooks),
-    pytest.param(1, 0.125, 0, id="small", marks=needs_goodbooks),
-    pytest.param(2, 0.115, 0, id="retail", marks=needs_retail)])
+@pytest.mark.parametrize(
+    "command, ndcg_min, coverage_min",
+    [
+        pytest.param(0, 0.18, 0.25, id="books", marks=needs_goodbooks),
+        pytest.param(1, 0.125, 0, id="small", marks=needs_goodbooks),
+        pytest.param(2, 0.115, 0, id="retail", marks=needs_retail),
+    ],
+)
 def test_fitted_weights_reach_the_target_and_beat_the_baselines(bookstore, tmp_path, command, ndcg_min, coverage_min):
-    words = [word.replace("DATA", str(DATA)).replace("docs/images", str(tmp_path))
-             for word in documented("Measured quality")[command]]
+    words = [
+        word.replace("DATA", str(DATA)).replace("docs/images", str(tmp_path))
+        for word in documented("Measured quality")[command]
+    ]
     methods = json.loads(bookstore(*words, "--json"))["methods"]
     ndcg = {name: method["ndcg_at_20"]["mean"] for name, method in methods.items()}
     assert ndcg["fitted"] >= ndcg_min
@@ -43,7 +52,9 @@ def test_fitted_weights_reach_the_target_and_beat_the_baselines(bookstore, tmp_p
 def add_orders_of_niche_readers(shop):
     """Copies one order 1,200 times: 300 customers each buy four of the five books of one of 20 groups."""
     order = finished_order(shop, checkout(shop))["id"]
-    sql(shop, f"""
+    sql(
+        shop,
+        f"""
         CREATE TEMP TABLE copy AS
           SELECT 'ord_' || lpad(n::text, 26, '0') AS id, n, n % 300 AS customer, sha256(n::text::bytea) AS hash
           FROM generate_series(0, 1199) n;
@@ -56,7 +67,8 @@ def add_orders_of_niche_readers(shop):
         INSERT INTO orders.order_line
           SELECT id, 1, 'bk_' || lpad((1 + customer % 20 * 5 + (customer / 20 + n / 300) % 5)::text, 4, '0'), 'T', 1, 1,
             'new', 0, 0, 1, 0, 0, 0
-          FROM copy""")
+          FROM copy""",
+    )
 
 
 def test_fit_stores_better_weights_once_and_refuses_a_small_shop(shop):
@@ -95,12 +107,14 @@ def test_imported_weights_apply_at_once_and_invalid_files_change_nothing(shop, t
     finished_order(shop, accepted)
 
     def recommended():
-        items = request(shop, "GET", "/v1/customers/me/recommendations", token=accepted.json["customer_token"]).json["items"]
+        items = request(shop, "GET", "/v1/customers/me/recommendations", token=accepted.json["customer_token"]).json[
+            "items"
+        ]
         return [item["book_id"] for item in items if item["because"]["kind"] == "because_you_bought"]
 
     export, import_file, reset = documented("Changing the weights by hand")
     file = tmp_path / import_file.pop()
-    document = json.loads(shop.run(*export[:export.index(">")]))
+    document = json.loads(shop.run(*export[: export.index(">")]))
 
     def use_only_text(weight):
         document["weights"] = dict.fromkeys(document["weights"], 0) | {"similar_text": weight}

@@ -1,4 +1,5 @@
 """Fraud labels, lists and reviews through the admin API and the commands of docs/fraud.md."""
+
 import json
 import re
 import shlex
@@ -22,20 +23,25 @@ def documented(shop, heading, **placeholders):
     def command(line):
         words = shlex.split(line, comments=True)[1:]
         return lambda **more: shop.run(*((placeholders | more).get(word, word) for word in words))
+
     return [command(line) for line in lines]
 
 
 def failure(shop, *words):
-    result = subprocess.run([*bookstore_command(), *map(str, words), "--state", shop.state], capture_output=True, text=True)
+    result = subprocess.run(
+        [*bookstore_command(), *map(str, words), "--state", shop.state], capture_output=True, text=True
+    )
     assert result.stdout == ""
     return result.returncode, result.stderr
 
 
 def fraud_of(shop, order_id):
     """Returns the order's assessment and label, once the assessment is stored."""
+
     def stored():
         fraud = request(shop, "GET", f"/admin/v1/orders/{order_id}/fraud", token=admin_token(shop)).json
         return fraud.get("assessment") and fraud
+
     return wait_for(stored, f"the assessment of {order_id}")
 
 
@@ -51,11 +57,21 @@ def place(shop, body=None, client=None, **order):
 
 def import_model(shop, tmp_path, version):
     file = tmp_path / "model.json"
-    file.write_text(json.dumps({
-        "version": version, "review_from": 0.5, "reject_from": 0.9, "intercept": -9,
-        "calibration": {"slope": 1, "intercept": 0},
-        "trained_on": {"first_ms": 0, "last_ms": 1, "orders": 9000, "frauds": 40},
-        "terms": [{"feature": "amount", "transform": "log", "minimum": 0, "maximum": 500, "centre": 0, "weight": 0.5}]}))
+    file.write_text(
+        json.dumps(
+            {
+                "version": version,
+                "review_from": 0.5,
+                "reject_from": 0.9,
+                "intercept": -9,
+                "calibration": {"slope": 1, "intercept": 0},
+                "trained_on": {"first_ms": 0, "last_ms": 1, "orders": 9000, "frauds": 40},
+                "terms": [
+                    {"feature": "amount", "transform": "log", "minimum": 0, "maximum": 500, "centre": 0, "weight": 0.5}
+                ],
+            }
+        )
+    )
     shop.run("fraud", "models", "import", file)
 
 
@@ -82,11 +98,17 @@ def test_label_holds_later_orders_of_the_card_until_it_is_withdrawn(shop, tmp_pa
 
 def test_file_with_one_invalid_line_stores_nothing_and_names_the_line(shop, tmp_path):
     order, other, file = place(shop)[0], place(shop)[0], tmp_path / "labels.csv"
-    for line, column in [(f"{NO_ORDER},fraud,refund,", "order_id"), (f"{order},fraud,refund,", "order_id"),
-                         (f"{other},perhaps,refund,", "label"), (f"{other},fraud,refund,2999-01-01", "known_at")]:
+    for line, column in [
+        (f"{NO_ORDER},fraud,refund,", "order_id"),
+        (f"{order},fraud,refund,", "order_id"),
+        (f"{other},perhaps,refund,", "label"),
+        (f"{other},fraud,refund,2999-01-01", "known_at"),
+    ]:
         # UTF-16, as spreadsheets write it, and above the 64 KiB limit of other requests.
-        file.write_text(f"order_id,label,source,known_at,comment\n{order},fraud,chargeback,,{'x' * 600_000}\n{line},\n",
-                        encoding="utf-16")
+        file.write_text(
+            f"order_id,label,source,known_at,comment\n{order},fraud,chargeback,,{'x' * 600_000}\n{line},\n",
+            encoding="utf-16",
+        )
         exit_code, error = failure(shop, "fraud", "labels", "import", file)
         assert exit_code == 1 and f"line 3, column {column}" in error
     assert fraud_of(shop, order)["label"] is None
@@ -112,7 +134,8 @@ def test_list_entries_decide_orders_and_are_audited_without_their_values(shop):
     buyer = checkout_body(card=card)
     order, trusted = place(shop, buyer)[0], place(shop, card=trusted_card)[0]
     block_card, block_network, allow_card, lists, remove = documented(
-        shop, "Block and allow lists", ORDER=order, TRUSTED_ORDER=trusted)
+        shop, "Block and allow lists", ORDER=order, TRUSTED_ORDER=trusted
+    )
 
     entry = re.match(r"entry (\d+)", block_card())[1]
     block_network()
@@ -129,7 +152,9 @@ def test_list_entries_decide_orders_and_are_audited_without_their_values(shop):
     remove(ENTRY=entry)
     assert place(shop, buyer)[1] == "approve"
 
-    audit_log = wait_for(lambda: "fraud_list.remove" in (log := shop.run("audit-log", "--json")) and log, "the audit log")
+    audit_log = wait_for(
+        lambda: "fraud_list.remove" in (log := shop.run("audit-log", "--json")) and log, "the audit log"
+    )
     assert f"block/card {order} entry {entry}" in audit_log
     assert "block/email" in audit_log and "203.0.113.7" not in audit_log and email not in audit_log.lower()
 

@@ -1,4 +1,5 @@
 """Stored fraud assessments, labels and lists across instances, an erasure and a restore."""
+
 import json
 import os
 import signal
@@ -32,8 +33,10 @@ def wait_until_loaded(shop, frauds, entries):
     assert len(addresses) == 2
     expected = {f"bookstore_fraud_confirmed_frauds {frauds}", f"bookstore_fraud_list_entries {entries}"}
     for address in addresses:
-        wait_for(lambda: expected <= set(urllib.request.urlopen(f"http://{address}/metrics").read().decode().split("\n")),
-                 f"{expected} at {address}")
+        wait_for(
+            lambda: expected <= set(urllib.request.urlopen(f"http://{address}/metrics").read().decode().split("\n")),
+            f"{expected} at {address}",
+        )
 
 
 def test_labels_and_blocks_are_shared_restored_and_erased(platform):

@@ -1,4 +1,5 @@
 """Fraud backtests on outside data, and the path from a shop's orders and labels to a promoted model."""
+
 import csv
 import itertools
 import json
@@ -12,8 +13,10 @@ from conftest import ROOT, bookstore_command
 from outside_data import DATA, needs_handbook, needs_retail
 from recovery_shop import checkout_request, http, sql, wait_for
 
-CATALOGUE = ("id,title,authors,price_minor,currency,stock\n"
-             "bk_cheap,A Paperback,A. Writer,940,EUR,10000\nbk_dear,An Atlas,A. Writer,15000,EUR,10000\n")
+CATALOGUE = (
+    "id,title,authors,price_minor,currency,stock\n"
+    "bk_cheap,A Paperback,A. Writer,940,EUR,10000\nbk_dear,An Atlas,A. Writer,15000,EUR,10000\n"
+)
 
 
 def run(*words, exit_code=0):
@@ -43,7 +46,8 @@ def test_trained_model_on_the_handbook_protocol_reaches_the_targets(tmp_path):
     # The handbook publishes these figures for its logistic regression, so they check the protocol and the measures.
     plain = next(row for row in report["baselines"] if row["name"] == "plain logistic regression")
     assert [plain["auc"], plain["average_precision"], plain["card_precision_at_100"]] == pytest.approx(
-        [0.871, 0.606, 0.291], abs=0.005)
+        [0.871, 0.606, 0.291], abs=0.005
+    )
     assert sorted(file.name for file in tmp_path.iterdir()) == ["fraud-thresholds.svg", "fraud.svg"]
 
 
@@ -62,7 +66,7 @@ def test_trained_model_beats_plain_regression_over_all_weeks():
 @pytest.mark.parametrize("first_day, held_without_rules", [("2018-07-21", 1279), ("2018-07-29", 846)])
 def test_rules_hold_few_good_orders_when_the_first_labels_pass_30_days(first_day, held_without_rules):
     command, _ = documented_commands("Results on outside data", DATA=DATA)
-    report = json.loads(run(*command[:command.index("--every")], "--from", first_day, "--json"))
+    report = json.loads(run(*command[: command.index("--every")], "--from", first_day, "--json"))
     assert report["candidate"]["good_held"] <= 1.25 * held_without_rules
 
 
@@ -74,8 +78,11 @@ def test_default_rules_hold_few_real_orders():
 
 
 def test_entry_script_passes_the_model_option_to_a_backtest():
-    result = subprocess.run([ROOT / "bookstore", "fraud", "backtest", "--model", "nosuch", "--events", "events.csv"],
-                            capture_output=True, text=True)
+    result = subprocess.run(
+        [ROOT / "bookstore", "fraud", "backtest", "--model", "nosuch", "--events", "events.csv"],
+        capture_output=True,
+        text=True,
+    )
     assert "excludes" in result.stderr and "--model" in result.stderr
 
 
@@ -103,6 +110,7 @@ class FraudShop:
         def accepted():
             response = http(f"{self.platform.url}/v1/checkout", body, headers)
             return response.status == 202 and json.loads(response.body)["id"]
+
         return wait_for(accepted, "the checkout")
 
     def scoring(self, order, column="active"):
@@ -114,14 +122,16 @@ class FraudShop:
         orders = [self.place(book) for _ in range(frauds) for book in ("bk_cheap", "bk_cheap", "bk_dear")]
         self.scoring(orders[-1])
         with open(self.folder / "labels.csv", "w", newline="") as file:
-            csv.writer(file).writerows([("order_id", "label", "source"),
-                                        *((order, "fraud", "chargeback") for order in orders[2::3])])
+            csv.writer(file).writerows(
+                [("order_id", "label", "source"), *((order, "fraud", "chargeback") for order in orders[2::3])]
+            )
         self.fraud("labels", "import", self.folder / "labels.csv")
 
     def wait_until_scored_by(self, version, column="active"):
         def scored():
             scoring = self.scoring(self.place("bk_cheap"), column)
             return scoring.get("version") == version
+
         wait_for(scored, f"scores of {version}")
 
     def is_held(self):

@@ -1,4 +1,5 @@
 """Multilingual search on a running platform: quality, import, failures and the commands of docs/search.md."""
+
 import json
 import math
 import re
@@ -20,9 +21,17 @@ GUIDE = re.findall(r"^```sh\n(.*?)^```", (ROOT / "docs" / "search.md").read_text
 TURN_ON, TURN_OFF, MEASURE = GUIDE
 WARNING = "WARNING: search uses only the default model"
 # The known exceptions among the queries without a relevant book (docs/search.md). All others must find nothing.
-OFF_TOPIC_WITH_RESULTS = {"bombillas de bajo consumo", "cartucce per stampante", "Mietwagen am Flughafen",
-                          "code promo livraison", "lunettes de soleil", "zapatillas de correr", "factura de la luz",
-                          "odav lennupilet", "доставка пиццы"}
+OFF_TOPIC_WITH_RESULTS = {
+    "bombillas de bajo consumo",
+    "cartucce per stampante",
+    "Mietwagen am Flughafen",
+    "code promo livraison",
+    "lunettes de soleil",
+    "zapatillas de correr",
+    "factura de la luz",
+    "odav lennupilet",
+    "доставка пиццы",
+}
 GIBBERISH_WITH_RESULTS = {"el xkcdq de wprt", "hgfdsq et wxcvb"}
 
 
@@ -36,10 +45,12 @@ def run_block(platform, block):
 
 def search(platform, query):
     """Returns the ids of the first ten results. A response that is degraded by a timeout is retried."""
+
     def complete_response():
         response = request(platform, "GET", "/v1/books?limit=10&q=" + urllib.parse.quote(query))
         assert response.status == 200
         return not response.json["degraded"] and response.json
+
     return [book["id"] for book in wait_for(complete_response, f"the results of {query}", seconds=120)["items"]]
 
 
@@ -81,7 +92,7 @@ def test_benchmark_rejects_unknown_book_with_its_line(shop, tmp_path, capfd):
 
 def test_http_api_ranks_foreign_queries_like_the_benchmark_and_rejects_most_nonsense(shop):
     def discounted_gain(grades):
-        return sum((2 ** grade - 1) / math.log2(rank + 2) for rank, grade in enumerate(grades))
+        return sum((2**grade - 1) / math.log2(rank + 2) for rank, grade in enumerate(grades))
 
     scores, nonsense_with_results = [], set()
     for line in FOREIGN.read_text().splitlines():
@@ -93,8 +104,10 @@ def test_http_api_ranks_foreign_queries_like_the_benchmark_and_rejects_most_nons
                 nonsense_with_results.add(query)
             continue
         grades = {label[:-2]: int(label[-1]) for label in labels.split()}
-        scores.append(discounted_gain(grades.get(book, 0) for book in search(shop, query)) /
-                      discounted_gain(sorted(grades.values(), reverse=True)))
+        scores.append(
+            discounted_gain(grades.get(book, 0) for book in search(shop, query))
+            / discounted_gain(sorted(grades.values(), reverse=True))
+        )
     reported = means(measure(shop, FOREIGN), "foreign")["hybrid_multilingual"]
     assert reported >= 0.74
     assert nonsense_with_results <= OFF_TOPIC_WITH_RESULTS | GIBBERISH_WITH_RESULTS
@@ -112,8 +125,10 @@ def test_outside_foreign_queries_reach_target_with_command_of_guide(shop, tmp_pa
 
 def test_import_computes_vectors_of_both_models(shop, tmp_path):
     books = tmp_path / "books.csv"
-    books.write_text("id,title,authors,description,price_minor,currency,stock\n"
-                     "bk_bees,Keeping Bees,Ann Moss,A guide to hives and honey for new beekeepers.,900,EUR,5\n")
+    books.write_text(
+        "id,title,authors,description,price_minor,currency,stock\n"
+        "bk_bees,Keeping Bees,Ann Moss,A guide to hives and honey for new beekeepers.,900,EUR,5\n"
+    )
     assert "multilingual model: " in shop.run("import", books)
     assert sql(shop, "SELECT count(*) FROM suggestions.book_embedding WHERE book_id = 'bk_bees'").strip() == "2"
     assert search(shop, "как разводить пчёл")[0] == "bk_bees"

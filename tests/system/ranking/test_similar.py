@@ -1,4 +1,5 @@
 """Similar books and exclusions on a running platform, with the sample catalogue and with real titles."""
+
 import csv
 import gzip
 import random
@@ -21,8 +22,10 @@ with open(ROOT / "data" / "catalogue.csv", newline="") as sample_file:
 
 
 def wait_until_indexed(platform):
-    pending = ("SELECT count(*) FROM catalogue.book b WHERE NOT EXISTS (SELECT FROM suggestions.book_embedding e "
-               "WHERE e.book_id = b.book_id AND e.book_revision = b.revision)")
+    pending = (
+        "SELECT count(*) FROM catalogue.book b WHERE NOT EXISTS (SELECT FROM suggestions.book_embedding e "
+        "WHERE e.book_id = b.book_id AND e.book_revision = b.revision)"
+    )
     wait_for(lambda: sql(platform, pending).strip() == "0", "the embeddings", seconds=600)
 
 
@@ -30,6 +33,7 @@ def similar(platform, book_id, limit=6):
     def complete_list():
         response = request(platform, "GET", f"/v1/books/{book_id}/similar?limit={limit}")
         return response.status == 200 and not response.json["degraded"] and response.json
+
     return wait_for(complete_list, f"the list of {book_id}", seconds=120)["items"]
 
 
@@ -50,8 +54,9 @@ def test_most_sample_books_have_full_lists_and_childrens_books_stay_in_their_aud
 def test_documented_commands_exclude_a_book_until_it_is_included(shop):
     wait_until_indexed(shop)
     section = (ROOT / "docs" / "recommendations.md").read_text().split("## Excluding a book")[1]
-    exclude, excluded, include = (shlex.split(line)[1:] for line in
-                                  re.search(r"```sh\n(.*?)```", section, re.DOTALL)[1].splitlines())
+    exclude, excluded, include = (
+        shlex.split(line)[1:] for line in re.search(r"```sh\n(.*?)```", section, re.DOTALL)[1].splitlines()
+    )
     book_id = exclude[-1]
     page = next(other for other in ids(similar(shop, book_id)) if book_id in ids(similar(shop, other)))
 
@@ -69,8 +74,13 @@ def test_documented_commands_exclude_a_book_until_it_is_included(shop):
     shop.run(*include)
     assert shop.json(*excluded) == {"items": [], "next_cursor": None}
     assert book_id in ids(similar(shop, page, 19))
-    wait_for(lambda: {"suggestions.exclude", "suggestions.include"} <=
-             {entry["action"] for entry in shop.json("audit-log")["items"]}, "the audit entries")
+    wait_for(
+        lambda: (
+            {"suggestions.exclude", "suggestions.include"}
+            <= {entry["action"] for entry in shop.json("audit-log")["items"]}
+        ),
+        "the audit entries",
+    )
 
 
 @pytest.fixture(scope="module")
@@ -80,8 +90,10 @@ def books(shop, tmp_path_factory):
     with gzip.open(GOODBOOKS, "rt", newline="") as source:
         books = {"gb_" + book["book"]: book for book in csv.DictReader(source)}
     with open(tmp_path / "books.csv", "w", newline="") as target:
-        csv.writer(target).writerows([["id", "title", "authors", "price", "currency", "stock"]] + [
-            [book_id, book["title"], book["authors"], "9.00", "EUR", 5] for book_id, book in books.items()])
+        csv.writer(target).writerows(
+            [["id", "title", "authors", "price", "currency", "stock"]]
+            + [[book_id, book["title"], book["authors"], "9.00", "EUR", 5] for book_id, book in books.items()]
+        )
     shop.run("import", tmp_path / "books.csv")
     wait_until_indexed(shop)
     return books

@@ -1,4 +1,5 @@
 """The multilingual model: its download, token ids, vectors and resident memory."""
+
 import hashlib
 import json
 import math
@@ -18,8 +19,13 @@ GOLDEN = ROOT / "src/lib/embedding/testdata/multilingual_vectors.jsonl"
 
 def ensure_model(root, **environment):
     script = "source tools/log.sh; source tools/download.sh; source tools/model.sh; ensure_multilingual_model"
-    return subprocess.run(["bash", "-euo", "pipefail", "-c", script], cwd=ROOT, text=True, stderr=subprocess.PIPE,
-                          env={**os.environ, "ROOT": str(root), **environment})
+    return subprocess.run(
+        ["bash", "-euo", "pipefail", "-c", script],
+        cwd=ROOT,
+        text=True,
+        stderr=subprocess.PIPE,
+        env={**os.environ, "ROOT": str(root), **environment},
+    )
 
 
 @pytest.fixture(scope="module")
@@ -40,7 +46,8 @@ class Hub:
         self.served.write_text("pinned")
         (root / "tools").mkdir()
         (root / "tools/multilingual_model.sha256").write_text(
-            f"{hashlib.sha256(b'pinned').hexdigest()}  folder/weights\n")
+            f"{hashlib.sha256(b'pinned').hexdigest()}  folder/weights\n"
+        )
         self.downloaded = root / ".cache/model-multilingual/folder/weights"
 
     def download(self):
@@ -69,7 +76,8 @@ def test_damaged_model_is_downloaded_again_and_intact_model_is_not(tmp_path):
 
 def test_token_ids_equal_reference_on_100000_lines(bookstore):
     report = json.loads(
-        bookstore("check", "tokenizer", "--multilingual", "--lines", 100_000, "--code-point-step", 16, "--json"))
+        bookstore("check", "tokenizer", "--multilingual", "--lines", 100_000, "--code-point-step", 16, "--json")
+    )
     assert report["kinds"][0]["compared"] == 100_000
     assert report["different"] == 0
 
@@ -91,8 +99,9 @@ def test_process_stays_below_250_megabytes_after_queries_from_the_whole_vocabula
     vocabulary = json.loads((model / "tokenizer.json").read_text())["model"]["vocab"]
     words = [piece[1:] for piece, _ in vocabulary if piece.startswith("\u2581")]
     generator = random.Random(1)
-    with subprocess.Popen([*bookstore_command(), "embed", "--model", model], text=True, stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE) as process:
+    with subprocess.Popen(
+        [*bookstore_command(), "embed", "--model", model], text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as process:
         for _ in range(300):
             print(json.dumps({"text": " ".join(generator.sample(words, 20))}), file=process.stdin, flush=True)
             assert process.stdout.readline()

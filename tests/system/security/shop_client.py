@@ -1,4 +1,5 @@
 """HTTP and database helpers of the security scenarios."""
+
 import dataclasses
 import http.client
 import json
@@ -51,8 +52,12 @@ def checkout_body(email=None, name="Ada Reader", card=None, expiry_year=2040, bo
     return {
         "items": [{"book_id": book, "quantity": quantity}],
         "customer": {"name": name, "email": email or f"{uuid.uuid4().hex[:12]}@example.org"},
-        "billing_address": {"line1": f"Example Street {random.randrange(1, 10**6)}", "city": "Tartu",
-                            "postal_code": "50090", "country": "EE"},
+        "billing_address": {
+            "line1": f"Example Street {random.randrange(1, 10**6)}",
+            "city": "Tartu",
+            "postal_code": "50090",
+            "country": "EE",
+        },
         "card": {"number": card or random_card(), "expiry_month": 12, "expiry_year": expiry_year, "cvc": "123"},
     }
 
@@ -74,10 +79,17 @@ def wait_for(condition, description, seconds=30):
 
 def finished_order(platform, accepted):
     """Waits until the order of a 202 response has ended, and returns it as its customer sees it."""
+
     def ended():
-        order = request(platform, "GET", f"/v1/orders/{accepted.json['id']}", headers={"Prefer": "wait=5"},
-                        token=accepted.json["customer_token"]).json
+        order = request(
+            platform,
+            "GET",
+            f"/v1/orders/{accepted.json['id']}",
+            headers={"Prefer": "wait=5"},
+            token=accepted.json["customer_token"],
+        ).json
         return order if order.get("status") in ("completed", "failed", "canceled", "rejected") else None
+
     return wait_for(ended, "the end of the order")
 
 
@@ -88,5 +100,6 @@ def admin_token(platform):
 def sql(platform, statement):
     """Runs a statement as the owner of the database and returns the unaligned output."""
     url = json.loads((platform.state / "endpoints.json").read_text())["database"]
-    return subprocess.run(["psql", url, "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", statement], check=True,
-                          stdout=subprocess.PIPE, text=True).stdout.strip()
+    return subprocess.run(
+        ["psql", url, "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", statement], check=True, stdout=subprocess.PIPE, text=True
+    ).stdout.strip()

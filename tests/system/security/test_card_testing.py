@@ -1,4 +1,5 @@
 """Card testing, decline reasons and the warning about missing client addresses (docs/security.md)."""
+
 import collections
 import concurrent.futures
 import json

@@ -1,4 +1,5 @@
 """No card number is stored, each service has only its own key, and keys can be replaced while the shop sells."""
+
 import base64
 import concurrent.futures
 import fcntl
@@ -19,9 +20,15 @@ from shop_client import checkout, checkout_body, finished_order, random_card, re
 def encodings(number):
     """Returns the byte strings in which a card number could be stored."""
     text = number.encode()
-    forms = [text, text.hex().encode(), number.encode("utf-16-le")[:-1], bytes.fromhex(number),
-             int(number).to_bytes(7, "little"), int(number).to_bytes(7, "big"),
-             " ".join(number[at:at + 4] for at in range(0, 16, 4)).encode()]
+    forms = [
+        text,
+        text.hex().encode(),
+        number.encode("utf-16-le")[:-1],
+        bytes.fromhex(number),
+        int(number).to_bytes(7, "little"),
+        int(number).to_bytes(7, "big"),
+        " ".join(number[at : at + 4] for at in range(0, 16, 4)).encode(),
+    ]
     # Base64 has three alignments, and the characters at both ends depend on the neighbouring bytes.
     return forms + [base64.b64encode(b"x" * shift + text)[4:-4] for shift in range(3)]
 
@@ -65,13 +72,22 @@ def health(platform):
 
 def test_payment_has_no_column_for_ciphertext(shop):
     def columns(condition):
-        return sql(shop, "SELECT table_name || '.' || column_name FROM information_schema.columns "
-                         f"WHERE table_schema = 'payment' AND {condition} ORDER BY 1").split()
+        return sql(
+            shop,
+            "SELECT table_name || '.' || column_name FROM information_schema.columns "
+            f"WHERE table_schema = 'payment' AND {condition} ORDER BY 1",
+        ).split()
 
     assert columns("data_type = 'bytea'") == ["participant.clock", "vault.clock"]
     assert columns("table_name = 'vault' AND data_type NOT IN ('bytea', 'integer', 'timestamp with time zone')") == [
-        "vault.brand", "vault.decline_code", "vault.last4", "vault.order_id", "vault.payment_method_id",
-        "vault.provider", "vault.token"]
+        "vault.brand",
+        "vault.decline_code",
+        "vault.last4",
+        "vault.order_id",
+        "vault.payment_method_id",
+        "vault.provider",
+        "vault.token",
+    ]
 
 
 def test_stored_fingerprint_does_not_identify_card_number(shop):
@@ -79,8 +95,10 @@ def test_stored_fingerprint_does_not_identify_card_number(shop):
     second = next(card for card in iter(random_card, None) if card != first and card[-4:] == first[-4:])
     body = checkout_body(card=first)
     ids = [checkout(shop, {**body, "card": {**body["card"], "number": card}}).json["id"] for card in (first, second)]
-    assert sql(shop, "SELECT count(*), count(DISTINCT fingerprint) FROM orders.orders "
-                     f"WHERE order_id IN {tuple(ids)}") == "2|1"
+    assert (
+        sql(shop, f"SELECT count(*), count(DISTINCT fingerprint) FROM orders.orders WHERE order_id IN {tuple(ids)}")
+        == "2|1"
+    )
 
 
 def test_only_orchestrator_and_fraud_detection_get_a_key(shop):
@@ -121,7 +139,9 @@ def test_canary_card_is_not_in_state_folder_or_write_ahead_log(shop):
     shop.run("down")  # writes all of PostgreSQL's buffers to disk
 
     with_name = files_containing(shop.state, [name.encode()])
-    assert {"pg_wal", "base"} <= {part for path in with_name for part in path.parts}, "the search must find a value that is stored"
+    assert {"pg_wal", "base"} <= {part for path in with_name for part in path.parts}, (
+        "the search must find a value that is stored"
+    )
     assert not files_containing(shop.state, [form for card in (paid, expired, mistyped) for form in encodings(card)])
 
 
@@ -169,8 +189,10 @@ def test_rotation_under_load_fails_no_request_and_retirement_invalidates_old_tok
             purchases.append((body, key, first.json))
 
     def bought_with(version, shoppers):
-        return any(shopper.done() for shopper in shoppers) or \
-            sum(order["customer_token"].startswith(f"v{version}.") for _, _, order in list(purchases)) >= 10
+        return (
+            any(shopper.done() for shopper in shoppers)
+            or sum(order["customer_token"].startswith(f"v{version}.") for _, _, order in list(purchases)) >= 10
+        )
 
     with concurrent.futures.ThreadPoolExecutor() as pool:
         shoppers = [pool.submit(shop_until_stopped, *pair) for pair in (orchestrators, orchestrators[::-1])]
@@ -194,8 +216,10 @@ def test_rotation_under_load_fails_no_request_and_retirement_invalidates_old_tok
         repeated = checkout(platform, body, key).json
         assert repeated["id"] == order["id"] and accepts(orchestrators[1], repeated["customer_token"])
     assert sql(platform, "SELECT count(*) FROM orders.orders") == str(len(purchases))
-    assert sql(platform, "SELECT action, target FROM operators.audit_entry WHERE action LIKE 'keys.%' ORDER BY at") == \
-        "keys.rotate|version 2 and the fraud key\nkeys.retire|version 1"
+    assert (
+        sql(platform, "SELECT action, target FROM operators.audit_entry WHERE action LIKE 'keys.%' ORDER BY at")
+        == "keys.rotate|version 2 and the fraud key\nkeys.retire|version 1"
+    )
 
     # A restore accepts the older copy of the key, and does not bring the retired version back.
     platform.run("backup", tmp_path / "backup", "--quick")

@@ -1,4 +1,5 @@
 """With an external database that offers TLS, the services use it and still run as their own users."""
+
 import os
 import pathlib
 import shutil
@@ -24,12 +25,33 @@ def server(tmp_path, monkeypatch):
         subprocess.run(command, user="postgres", cwd=place.state, check=True)
 
     run(programs / "initdb", "--no-sync", "--encoding=UTF8", "--locale=C.UTF-8", "--auth-host=scram-sha-256", "data")
-    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost",
-        "-keyout", "data/server.key", "-out", "data/server.crt")
+    run(
+        "openssl",
+        "req",
+        "-x509",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-subj",
+        "/CN=localhost",
+        "-keyout",
+        "data/server.key",
+        "-out",
+        "data/server.crt",
+    )
     run(programs / "pg_ctl", "start", "-D", "data", "-l", "log", "-o", f"-c ssl=on -p {place.port} -k {place.state}")
     try:
-        run("psql", "-h", place.state, "-p", str(place.port), "-c", "ALTER ROLE postgres PASSWORD 'secret'",
-            "-c", "CREATE DATABASE shop")
+        run(
+            "psql",
+            "-h",
+            place.state,
+            "-p",
+            str(place.port),
+            "-c",
+            "ALTER ROLE postgres PASSWORD 'secret'",
+            "-c",
+            "CREATE DATABASE shop",
+        )
         shutil.copy(place.state / "data/server.crt", tmp_path / "ca.crt")
         monkeypatch.setenv("HOME", str(tmp_path))
         yield f"postgresql://postgres:secret@localhost:{place.port}/shop"
@@ -40,14 +62,24 @@ def server(tmp_path, monkeypatch):
 
 def assert_encrypted(platform):
     assert_sells(platform)
-    assert sql(platform, "SELECT count(DISTINCT usename), bool_and(ssl) FROM pg_stat_ssl "
-                         "JOIN pg_stat_activity USING (pid) WHERE usename LIKE 'shop%'") == "6|t"
+    assert (
+        sql(
+            platform,
+            "SELECT count(DISTINCT usename), bool_and(ssl) FROM pg_stat_ssl "
+            "JOIN pg_stat_activity USING (pid) WHERE usename LIKE 'shop%'",
+        )
+        == "6|t"
+    )
 
 
-@pytest.mark.parametrize("options, ca_file", [
-    ("", "unused.crt"),
-    pytest.param("?sslmode=verify-full&sslrootcert={home}/ca.crt", "ca.crt", marks=pytest.mark.long),
-    pytest.param("?sslmode=verify-full", ".postgresql/root.crt", marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "options, ca_file",
+    [
+        ("", "unused.crt"),
+        pytest.param("?sslmode=verify-full&sslrootcert={home}/ca.crt", "ca.crt", marks=pytest.mark.long),
+        pytest.param("?sslmode=verify-full", ".postgresql/root.crt", marks=pytest.mark.long),
+    ],
+)
 def test_services_connect_with_tls_as_their_own_users(server, platform, tmp_path, options, ca_file):
     os.renames(tmp_path / "ca.crt", tmp_path / ca_file)
     platform.up("--database", server + options.format(home=tmp_path))

@@ -1,4 +1,5 @@
 """The configuration file, the listen address, CORS and the separate metrics listener."""
+
 import json
 import os
 import signal
@@ -16,7 +17,9 @@ SHOP_ORIGIN = "https://shop.example"
 
 
 def preflight(platform, origin, path="/v1/checkout"):
-    return request(platform, "OPTIONS", path, headers={"Origin": origin, "Access-Control-Request-Method": "POST"}).headers
+    return request(
+        platform, "OPTIONS", path, headers={"Origin": origin, "Access-Control-Request-Method": "POST"}
+    ).headers
 
 
 def failed_up(platform, *options):
@@ -37,13 +40,17 @@ def arguments_of(platform, name):
 
 
 def test_other_origin_gets_no_cors_headers_by_default(shop):
-    for headers in (preflight(shop, "https://evil.example"),
-                    request(shop, "GET", "/v1/books", headers={"Origin": "https://evil.example"}).headers):
+    for headers in (
+        preflight(shop, "https://evil.example"),
+        request(shop, "GET", "/v1/books", headers={"Origin": "https://evil.example"}).headers,
+    ):
         assert not [name for name in headers if name.lower().startswith("access-control")]
 
 
-@pytest.mark.parametrize("content_type", ["text/plain", "text/plain; application/json", "multipart/form-data",
-                                          "application/x-www-form-urlencoded"])
+@pytest.mark.parametrize(
+    "content_type",
+    ["text/plain", "text/plain; application/json", "multipart/form-data", "application/x-www-form-urlencoded"],
+)
 def test_request_that_needs_no_preflight_places_no_order(shop, content_type):
     body = checkout_body()
     headers = {"Origin": "https://evil.example", "Content-Type": content_type}
@@ -84,12 +91,15 @@ def test_public_responses_do_not_show_that_a_service_is_down(shop):
             os.kill(pid, signal.SIGCONT)
 
 
-@pytest.mark.parametrize("text, error", [
-    ("tsl = true\n", "tsl: unknown option"),
-    ("tls = tr", "line 1"),
-    ("[orchestrator]\nqueue = 1\n", "orchestrator.queue: "),
-    ("[fraud]\nthraeds = 4\n", "fraud.thraeds: "),
-])
+@pytest.mark.parametrize(
+    "text, error",
+    [
+        ("tsl = true\n", "tsl: unknown option"),
+        ("tls = tr", "line 1"),
+        ("[orchestrator]\nqueue = 1\n", "orchestrator.queue: "),
+        ("[fraud]\nthraeds = 4\n", "fraud.thraeds: "),
+    ],
+)
 def test_invalid_file_stops_the_start_and_is_named(platform, text, error):
     file = platform.state / "bookstore.toml"
     file.write_text(text)
@@ -107,8 +117,21 @@ def test_unknown_variable_is_named_without_its_value(platform, monkeypatch):
 @pytest.mark.long
 def test_options_survive_restart_and_failed_start_and_can_be_reset(platform):
     file = platform.state / "bookstore.toml"
-    platform.up("--tls", "--allow-origin", SHOP_ORIGIN, "--trusted-proxy", "10.1.0.0/16", "--no-trust-loopback",
-                "--set", "orchestrator.queue=77", "--executors", 1, "--moved", "--owner", os.getpid())
+    platform.up(
+        "--tls",
+        "--allow-origin",
+        SHOP_ORIGIN,
+        "--trusted-proxy",
+        "10.1.0.0/16",
+        "--no-trust-loopback",
+        "--set",
+        "orchestrator.queue=77",
+        "--executors",
+        1,
+        "--moved",
+        "--owner",
+        os.getpid(),
+    )
     platform.run("down")
     assert file.stat().st_mode & 0o777 == 0o600
     assert not any(word in file.read_text() for word in ("moved", "owner", "detach", "model"))

@@ -1,4 +1,5 @@
 """Other local users cannot reach the services, and each service has only its own user's privileges."""
+
 import concurrent.futures
 import contextlib
 import json
@@ -22,18 +23,31 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 CONNECT = "socket.socket(socket.AF_UNIX).connect(argument)"
 READ = "open(argument).close()"
 CREATE = "open(argument, 'x')"
-BIND = ("s = socket.socket(); [s.setsockopt(socket.SOL_SOCKET, o, 1) for o in (socket.SO_REUSEADDR, "
-        "socket.SO_REUSEPORT)]; s.bind(('127.0.0.1', int(argument))); s.listen()")
+BIND = (
+    "s = socket.socket(); [s.setsockopt(socket.SOL_SOCKET, o, 1) for o in (socket.SO_REUSEADDR, "
+    "socket.SO_REUSEPORT)]; s.bind(('127.0.0.1', int(argument))); s.listen()"
+)
 
 
 def error_as(user, statement, argument):
     """Runs a Python statement with the identity of `user`. Returns the name of its errno, or None."""
     account = pwd.getpwnam(user)
     groups = [] if user == "nobody" else ["bookstore-services"]
-    script = (f"import errno, os, socket, sys\nargument = sys.argv[1]\ntry:\n  {statement}\n"
-              "except OSError as error:\n  print(errno.errorcode[error.errno])")
-    return subprocess.check_output(["/usr/bin/python3", "-IS", "-c", script, str(argument)], user=account.pw_uid,
-                                   group=account.pw_gid, extra_groups=groups, cwd="/", text=True).strip() or None
+    script = (
+        f"import errno, os, socket, sys\nargument = sys.argv[1]\ntry:\n  {statement}\n"
+        "except OSError as error:\n  print(errno.errorcode[error.errno])"
+    )
+    return (
+        subprocess.check_output(
+            ["/usr/bin/python3", "-IS", "-c", script, str(argument)],
+            user=account.pw_uid,
+            group=account.pw_gid,
+            extra_groups=groups,
+            cwd="/",
+            text=True,
+        ).strip()
+        or None
+    )
 
 
 def services(platform):
@@ -95,12 +109,20 @@ def test_other_user_cannot_call_or_replace_a_service(shop):
 
 
 def test_each_file_is_readable_only_by_its_service(shop):
-    readers = {"platform.key": "orchestrator", "fraud.key": "fraud", "logs/payment.log": "orchestrator",
-               "executor/identity": "executor", "endpoints.json": None, "bookstore.toml": None}
+    readers = {
+        "platform.key": "orchestrator",
+        "fraud.key": "fraud",
+        "logs/payment.log": "orchestrator",
+        "executor/identity": "executor",
+        "endpoints.json": None,
+        "bookstore.toml": None,
+    }
     for user in {row["user"] for row in services(shop).values()} | {"nobody"}:
         for file, reader in readers.items():
-            assert error_as(user, READ, shop.state / file) == (None if user == f"bookstore-{reader}" else "EACCES"), \
-                (user, file)
+            assert error_as(user, READ, shop.state / file) == (None if user == f"bookstore-{reader}" else "EACCES"), (
+                user,
+                file,
+            )
         assert error_as(user, CREATE, shop.state / "new") == "EACCES"
 
 
@@ -158,9 +180,14 @@ def test_restart_takes_over_files_of_root_but_not_link_targets(shop, tmp_path):
 
 @pytest.mark.long
 def test_services_do_not_inherit_variables_of_one_process_or_of_the_tools(platform, monkeypatch):
-    withheld = {"BOOKSTORE_LISTEN": "127.0.0.1:1", "BOOKSTORE_CONFIG": "/nonexistent.toml",
-                "BOOKSTORE_ADDRESS": "127.0.0.1:1", "BOOKSTORE_MEMBERS": "127.0.0.1:1",
-                "BOOKSTORE_SMTP_USER": "shop", "BOOKSTORE_STRIPE_KEY": "unknown"}
+    withheld = {
+        "BOOKSTORE_LISTEN": "127.0.0.1:1",
+        "BOOKSTORE_CONFIG": "/nonexistent.toml",
+        "BOOKSTORE_ADDRESS": "127.0.0.1:1",
+        "BOOKSTORE_MEMBERS": "127.0.0.1:1",
+        "BOOKSTORE_SMTP_USER": "shop",
+        "BOOKSTORE_STRIPE_KEY": "unknown",
+    }
     with monkeypatch.context() as patch:
         for name, value in {**withheld, "BOOKSTORE_LOG_LEVEL": "info"}.items():
             patch.setenv(name, value)
@@ -181,16 +208,35 @@ def test_tls_platform_runs_below_private_folder_with_strict_umask(platform):
     subprocess.run(["chmod", "-R", "a+rX", private / "clone"], check=True)
     original, platform.state = platform.state, private / "state"
     try:
-        subprocess.run([private / "clone/build/release/bin/bookstore", "up", "--detach", "--tls", "--http",
-                        str(platform.port), "--state", platform.state, "--model", private / "clone/.cache/model",
-                        "--failure-policy", policy], env={**os.environ, "BOOKSTORE_ROOT": str(ROOT)}, umask=0o077,
-                       check=True)
+        subprocess.run(
+            [
+                private / "clone/build/release/bin/bookstore",
+                "up",
+                "--detach",
+                "--tls",
+                "--http",
+                str(platform.port),
+                "--state",
+                platform.state,
+                "--model",
+                private / "clone/.cache/model",
+                "--failure-policy",
+                policy,
+            ],
+            env={**os.environ, "BOOKSTORE_ROOT": str(ROOT)},
+            umask=0o077,
+            check=True,
+        )
         assert_own_users(platform)
         assert_sells(platform)
         assert private.stat().st_mode & 0o777 == 0o700
         subprocess.run([ROOT / "bookstore", "certificates", platform.state / "certificates"], check=True)
         owners = {file.name: file.owner() for file in (platform.state / "certificates").iterdir()}
-        assert (owners["payment.pem"], owners["operator.pem"], owners["ca.key"]) == ("bookstore-payment", "root", "root")
+        assert (owners["payment.pem"], owners["operator.pem"], owners["ca.key"]) == (
+            "bookstore-payment",
+            "root",
+            "root",
+        )
         policy.write_text("{")
         wait_for(lambda: "failure policy" in services(platform)["orchestrator"]["degraded"], "the policy's reload")
         restart(platform, "orchestrator")

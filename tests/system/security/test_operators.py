@@ -1,4 +1,5 @@
 """Operators' tokens, sessions and the audit log on a running platform."""
+
 import http.client
 import http.server
 import os
@@ -78,7 +79,8 @@ def test_commands_that_bypass_http_are_audited(shop, tmp_path):
     shop.run("cluster", "settings", "--executing", 32)
     assert audit_log(shop, "--actor", OS_USER)[-2:] == [
         ("catalogue.import", "stock.csv: 0 added, 0 changed, 1 counted, 0 removed, 0 rejected", "ok"),
-        ("cluster.settings", "", "ok")]
+        ("cluster.settings", "", "ok"),
+    ]
 
 
 @pytest.mark.long
@@ -130,9 +132,27 @@ def test_restore_names_the_tokens_that_are_valid_again(platform):
 @pytest.mark.long
 def test_bookstorectl_verifies_the_certificate_and_the_host_name(tmp_path):
     certificate, key, token = tmp_path / "certificate.pem", tmp_path / "key.pem", tmp_path / "token"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                    "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-keyout", key,
-                    "-out", certificate], check=True)
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-nodes",
+            "-subj",
+            "/CN=localhost",
+            "-addext",
+            "subjectAltName=DNS:localhost",
+            "-keyout",
+            key,
+            "-out",
+            certificate,
+        ],
+        check=True,
+    )
     token.write_text("a" * 64)
     token.chmod(0o600)
     received = []
@@ -149,9 +169,22 @@ def test_bookstorectl_verifies_the_certificate_and_the_host_name(tmp_path):
         threading.Thread(target=server.serve_forever, daemon=True).start()
 
         def run(host, *options):
-            return subprocess.run([BOOKSTORECTL, "orders", "show", "ord_" + "0" * 26, "--json", "--token-file", token,
-                                   "--url", f"https://{host}:{server.server_port}", *options],
-                                  stderr=subprocess.PIPE, text=True)
+            return subprocess.run(
+                [
+                    BOOKSTORECTL,
+                    "orders",
+                    "show",
+                    "ord_" + "0" * 26,
+                    "--json",
+                    "--token-file",
+                    token,
+                    "--url",
+                    f"https://{host}:{server.server_port}",
+                    *options,
+                ],
+                stderr=subprocess.PIPE,
+                text=True,
+            )
 
         assert "cannot verify the certificate" in run("localhost").stderr
         assert "cannot verify the certificate" in run("127.0.0.1", "--ca-file", certificate).stderr

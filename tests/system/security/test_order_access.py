@@ -1,4 +1,5 @@
 """What an order id, an idempotency key and an e-mail address disclose to a caller who is not the buyer."""
+
 import json
 import secrets
 import uuid
@@ -40,9 +41,11 @@ def look_up(shop, key, secret=None, token=None):
 
 def views(shop, purchase, token):
     """Returns the order as each route shows it to the holder of `token`."""
-    responses = [request(shop, "GET", purchase.path, token=token),
-                 request(shop, "GET", purchase.path, headers={"Prefer": "wait=5", "If-None-Match": '"1"'}, token=token),
-                 look_up(shop, purchase.key, token=token)]
+    responses = [
+        request(shop, "GET", purchase.path, token=token),
+        request(shop, "GET", purchase.path, headers={"Prefer": "wait=5", "If-None-Match": '"1"'}, token=token),
+        look_up(shop, purchase.key, token=token),
+    ]
     stream = request(shop, "GET", f"{purchase.path}/events", token=token)
     assert {response.headers["Cache-Control"] for response in [*responses, stream]} == {"no-store"}
     return [response.json for response in responses] + [json.loads(stream.text.split("data: ")[1])]
@@ -116,5 +119,6 @@ def test_checkout_with_anothers_email_address_yields_no_access_to_their_orders(s
         response = request(shop, "GET", "/v1/customers/me/recommendations", token=stranger.token)
         assert response.headers["Cache-Control"] == "no-store"
         return [item["because"] for item in response.json["items"] if item["because"]["kind"] == "because_you_bought"]
+
     reasons = wait_for(recommendations, "personal recommendations")
     assert {reason["title"] for reason in reasons} == {stranger.order["lines"][0]["title"]}

@@ -1,4 +1,5 @@
 """Attacks the shop from one address, while another client buys and searches and an operator uses the console."""
+
 import asyncio
 import collections
 import contextlib
@@ -18,7 +19,11 @@ SHOPPER_PAUSE_SECONDS = 0.1
 
 
 def raw_request(method, path, headers, body=""):
-    lines = [f"{method} {path} HTTP/1.1", "Host: shop", *(f"{name}: {value}" for name, value in headers.items() if value)]
+    lines = [
+        f"{method} {path} HTTP/1.1",
+        "Host: shop",
+        *(f"{name}: {value}" for name, value in headers.items() if value),
+    ]
     return "\r\n".join([*lines, f"Content-Length: {len(body)}", "", body]).encode()
 
 
@@ -32,6 +37,7 @@ async def read_response(reader):
 
 def repeat(next_request, pause_seconds=0):
     """Returns a behaviour that sends requests on one connection, and keeps an event stream open."""
+
     async def behaviour(reader, writer, counts):
         while True:
             writer.write(sent := next_request())
@@ -40,14 +46,17 @@ def repeat(next_request, pause_seconds=0):
             if status == 200 and b"/events " in sent:
                 await reader.read()
             await asyncio.sleep(pause_seconds)
+
     return behaviour
 
 
 def stall(sent):
     """Returns a behaviour that sends these bytes and waits until the server closes the connection."""
+
     async def behaviour(reader, writer, counts):
         writer.write(sent)
         await reader.read()
+
     return behaviour
 
 
@@ -83,6 +92,7 @@ async def run_attack(port, behaviours, pipe):
 @contextlib.contextmanager
 def attack(shop, behaviours):
     """Runs the attack in another process. The result is filled with its counts when the block ends."""
+
     def main():
         hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (min(8192, hard_limit), hard_limit))
@@ -123,25 +133,46 @@ def streams_and_long_polls(shop, attacker, order_count=1):
 
 
 def repeated_checkouts(shop, attacker):
-    return 300 * [repeat(lambda: raw_request(
-        "POST", "/v1/checkout",
-        {"X-Forwarded-For": attacker, "Content-Type": "application/json", "Idempotency-Key": uuid.uuid4()},
-        json.dumps(checkout_body(expiry_year=2020))))]
+    return 300 * [
+        repeat(
+            lambda: raw_request(
+                "POST",
+                "/v1/checkout",
+                {"X-Forwarded-For": attacker, "Content-Type": "application/json", "Idempotency-Key": uuid.uuid4()},
+                json.dumps(checkout_body(expiry_year=2020)),
+            )
+        )
+    ]
 
 
 def repeated_searches(shop, attacker):
-    return 64 * [repeat(lambda: raw_request(
-        "GET", "/v1/books?q=" + "+".join(uuid.uuid4().hex[:9] for _ in range(20)), {"X-Forwarded-For": attacker}))]
+    return 64 * [
+        repeat(
+            lambda: raw_request(
+                "GET", "/v1/books?q=" + "+".join(uuid.uuid4().hex[:9] for _ in range(20)), {"X-Forwarded-For": attacker}
+            )
+        )
+    ]
 
 
 def key_guessing(shop, attacker):
-    return 64 * [repeat(lambda: raw_request(
-        "GET", "/v1/checkout", {"X-Forwarded-For": attacker, "Idempotency-Key": uuid.uuid4()}))]
+    return 64 * [
+        repeat(
+            lambda: raw_request("GET", "/v1/checkout", {"X-Forwarded-For": attacker, "Idempotency-Key": uuid.uuid4()})
+        )
+    ]
 
 
 def token_guessing(shop, attacker):
-    return 64 * [repeat(lambda: raw_request(
-        "POST", "/admin/v1/session", {"X-Forwarded-For": attacker, "Authorization": f"Bearer {uuid.uuid4().hex * 2}"}))]
+    return 64 * [
+        repeat(
+            lambda: raw_request(
+                "POST",
+                "/admin/v1/session",
+                {"X-Forwarded-For": attacker, "Authorization": f"Bearer {uuid.uuid4().hex * 2}"},
+            )
+        )
+    ]
 
 
 # Each attack returns the behaviours of its connections, given the shop and the attacker's address.
@@ -164,8 +195,11 @@ WITHOUT_REQUESTS = ("idle_connections", "slow_headers", "slow_bodies", "slow_rea
 def console_works(shop):
     """Returns true if the console's page, order list and feed and the health probe all respond."""
     token = admin_token(shop)
-    statuses = [request(shop, "GET", "/console").status, request(shop, "GET", "/healthz").status,
-                request(shop, "GET", "/admin/v1/orders", token=token).status]
+    statuses = [
+        request(shop, "GET", "/console").status,
+        request(shop, "GET", "/healthz").status,
+        request(shop, "GET", "/admin/v1/orders", token=token).status,
+    ]
     with socket.create_connection(("127.0.0.1", shop.port), timeout=10) as feed:
         feed.sendall(raw_request("GET", "/admin/v1/events", {"Authorization": f"Bearer {token}"}))
         statuses.append(int(feed.recv(64).split()[1]))
@@ -195,7 +229,9 @@ def shop_honestly(shop, network, rounds):
     return successes
 
 
-@pytest.mark.parametrize("name", [pytest.param(name, marks=() if name in SLICE else pytest.mark.long) for name in ATTACKS])
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=() if name in SLICE else pytest.mark.long) for name in ATTACKS]
+)
 def test_other_clients_are_served_during_attack(shop, pytestconfig, name):
     rounds = 10 if pytestconfig.getoption("slice") else 100
     number = list(ATTACKS).index(name)
@@ -222,7 +258,9 @@ def test_stranger_who_holds_all_streams_of_an_order_does_not_limit_its_customer(
         assert (polled.json["status"], polled.headers["Preference-Applied"]) == ("in_review", None)
         own = request(shop, "GET", path, headers={"Prefer": "wait=1"}, token=token, client="52.2.0.1")
         assert own.headers["Preference-Applied"] is not None
-    wait_for(lambda: request(shop, "GET", path, headers={"Prefer": "wait=1"}).headers["Preference-Applied"], "a free slot")
+    wait_for(
+        lambda: request(shop, "GET", path, headers={"Prefer": "wait=1"}).headers["Preference-Applied"], "a free slot"
+    )
 
 
 def test_large_import_without_token_is_rejected_before_its_body(shop):

@@ -1,4 +1,5 @@
 """Export, erasure and retention of personal data."""
+
 import json
 import uuid
 
@@ -13,11 +14,16 @@ DECLINED_CARD = "4000000000000002"
 def places_of(platform, canaries):
     """Returns the tables and log files that contain a canary, as text or in hexadecimal, ignoring case."""
     forms = [form.lower() for canary in canaries for form in (canary, canary.encode().hex())]
-    tables = sql(platform, "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'm') "
-                           "AND relnamespace::regnamespace::text !~ '^(pg_|information_schema)'").split()
+    tables = sql(
+        platform,
+        "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'm') "
+        "AND relnamespace::regnamespace::text !~ '^(pg_|information_schema)'",
+    ).split()
     pattern = "|".join(form.replace(".", "[.]") for form in forms)
-    found = sql(platform, " UNION ".join(f"SELECT '{table}' FROM {table} AS r WHERE lower(r::text) ~ '{pattern}'"
-                                         for table in tables)).split()
+    found = sql(
+        platform,
+        " UNION ".join(f"SELECT '{table}' FROM {table} AS r WHERE lower(r::text) ~ '{pattern}'" for table in tables),
+    ).split()
     files = [*platform.state.glob("logs/*"), *platform.state.glob("executor-*/**/*")]
     for file in filter(lambda path: path.is_file(), files):
         content = file.read_bytes().lower()
@@ -29,8 +35,13 @@ def places_of(platform, canaries):
 def canary_body(**options):
     body = checkout_body(email="quillfeather@example.org", name="Zebulon Quillfeather", **options)
     body["billing_address"]["line1"] = "Marrowgate Lane 7"
-    body["shipping_address"] = {"name": "Philippa Thistlewick", "line1": "Gloamwater Road 9", "city": "Tartu",
-                                "postal_code": "50090", "country": "EE"}
+    body["shipping_address"] = {
+        "name": "Philippa Thistlewick",
+        "line1": "Gloamwater Road 9",
+        "city": "Tartu",
+        "postal_code": "50090",
+        "country": "EE",
+    }
     return body
 
 
@@ -43,19 +54,33 @@ def test_erased_customer_appears_in_no_table_and_the_audit_stays_clean(shop):
     assert checkout(shop, canary_body(expiry_year=2020), token=token).status == 422
     other = checkout(shop)
     finished_order(shop, other)
-    pseudonyms = sql(shop, f"SELECT customer_id, encode(customer_key, 'hex') FROM orders.orders "
-                           f"WHERE order_id = '{order_id}'").split("|")
-    refused = request(shop, "POST", "/admin/v1/customers/erase", {"email": body["customer"]["email"]},
-                      token=admin_token(shop))
+    pseudonyms = sql(
+        shop, f"SELECT customer_id, encode(customer_key, 'hex') FROM orders.orders WHERE order_id = '{order_id}'"
+    ).split("|")
+    refused = request(
+        shop, "POST", "/admin/v1/customers/erase", {"email": body["customer"]["email"]}, token=admin_token(shop)
+    )
     assert refused.status == 409 and order_id in refused.json["detail"], "the parcel is still owed"
     order = Order(shop, order_id, token)
     order.ship(tracking_number="Parcelwhistle", tracking_url="https://carrier.example/Trackmarrow")
     assert order.as_buyer("POST", "/withdrawal", {"note": "Regretsworth"}).status < 300
     order.wait_for_refund(order.refund(all=True, reason="Refundleigh"))
-    canaries = ["Zebulon", "Quillfeather", "Marrowgate", "Thistlewick", "Gloamwater", "Parcelwhistle", "Trackmarrow",
-                "Regretsworth", "Refundleigh", *pseudonyms]
-    wait_for(lambda: {"orders.orders", "suggestions.purchase", "suggestions.buyer_name"} <= places_of(shop, canaries),
-             "the purchase history")
+    canaries = [
+        "Zebulon",
+        "Quillfeather",
+        "Marrowgate",
+        "Thistlewick",
+        "Gloamwater",
+        "Parcelwhistle",
+        "Trackmarrow",
+        "Regretsworth",
+        "Refundleigh",
+        *pseudonyms,
+    ]
+    wait_for(
+        lambda: {"orders.orders", "suggestions.purchase", "suggestions.buyer_name"} <= places_of(shop, canaries),
+        "the purchase history",
+    )
 
     assessments = f"SELECT count(*) FROM fraud.assessment WHERE order_id = '{order_id}'"
     wait_for(lambda: sql(shop, assessments) == "1", "the fraud assessment")
@@ -95,8 +120,14 @@ def test_review_note_is_erased_and_an_order_in_review_blocks_erasure(shop):
 
 @pytest.mark.long
 def test_two_orchestrators_apply_the_periods_and_the_records_still_agree(platform):
-    platform.up("--orchestrators", "2", "--set", "orchestrator.retention-interval=200ms",
-                "--set", "orchestrator.retain-personal-data=90d")
+    platform.up(
+        "--orchestrators",
+        "2",
+        "--set",
+        "orchestrator.retention-interval=200ms",
+        "--set",
+        "orchestrator.retain-personal-data=90d",
+    )
     key = str(uuid.uuid4())
     body = canary_body()
     bought = checkout(platform, body, key)
@@ -107,13 +138,25 @@ def test_two_orchestrators_apply_the_periods_and_the_records_still_agree(platfor
     def age_orders(days, expected):
         """`expected` are the numbers of orders, keys, orders with events and orders with a name."""
         sql(platform, f"UPDATE orders.orders SET updated_at = now() - interval '{days} days'")
-        wait_for(lambda: expected == sql(
-            platform, "SELECT count(*), (SELECT count(*) FROM orders.idempotency_key), "
-                      "(SELECT count(DISTINCT order_id) FROM orders.event), count(nullif(customer_name, '')) "
-                      "FROM orders.orders"), f"the counts {expected} after {days} days")
+        wait_for(
+            lambda: (
+                expected
+                == sql(
+                    platform,
+                    "SELECT count(*), (SELECT count(*) FROM orders.idempotency_key), "
+                    "(SELECT count(DISTINCT order_id) FROM orders.event), count(nullif(customer_name, '')) "
+                    "FROM orders.orders",
+                )
+            ),
+            f"the counts {expected} after {days} days",
+        )
 
-    wait_for(lambda: request(platform, "GET", f"/v1/orders/{bought.json['id']}/timeline",
-                             token=admin_token(platform)).json["complete"], "the timeline")
+    wait_for(
+        lambda: request(platform, "GET", f"/v1/orders/{bought.json['id']}/timeline", token=admin_token(platform)).json[
+            "complete"
+        ],
+        "the timeline",
+    )
     wait_for(lambda: sql(platform, "SELECT count(*) FROM payment.vault") == "0", "the vault sweep")
     age_orders(2, "3|1|3|3")
     age_orders(8, "2|1|2|2")

@@ -1,4 +1,5 @@
 """Tests the nginx configuration of docs/security.md."""
+
 import http.client
 import json
 import socket
@@ -65,7 +66,9 @@ def test_checkout_completes_and_its_events_arrive_while_the_stream_is_open(shop,
 
 
 def test_console_cookie_is_secure_even_if_the_client_claims_plain_http(shop, proxy):
-    response = proxy.send("POST", "/admin/v1/session", headers={**bearer(admin_token(shop)), "X-Forwarded-Proto": "http"})
+    response = proxy.send(
+        "POST", "/admin/v1/session", headers={**bearer(admin_token(shop)), "X-Forwarded-Proto": "http"}
+    )
     assert "Secure" in response.headers["Set-Cookie"].split("; ")
 
 
@@ -88,7 +91,15 @@ def test_large_body_reaches_only_the_import_route(shop, proxy):
 
 def test_bookstorectl_works_over_https_only_with_the_certificate(shop, proxy):
     order = proxy.checkout()
-    command = [*bookstore_command(), "orders", "show", order["id"], "--url", f"https://localhost:{proxy.port}",
-               "--token-file", shop.state / "admin.token"]
+    command = [
+        *bookstore_command(),
+        "orders",
+        "show",
+        order["id"],
+        "--url",
+        f"https://localhost:{proxy.port}",
+        "--token-file",
+        shop.state / "admin.token",
+    ]
     assert order["id"] in subprocess.check_output([*command, "--ca-file", proxy.certificate], text=True)
     assert "certificate" in subprocess.run(command, capture_output=True, text=True).stderr

@@ -1,4 +1,5 @@
 """Checks that apply to every route and page: headers, hostile parameters, error contents and logs."""
+
 import json
 import re
 import urllib.parse
@@ -7,8 +8,17 @@ import pytest
 from conftest import ROOT
 from shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request
 
-HOSTILE = ["<script>alert(1)</script>", "x\r\nSet-Cookie: injected=1", "x\nlevel=error event=injected", "\x1b[2J",
-           "'; SELECT pg_sleep(60); --", "../../platform.key", "\0", "\udcff", "a" * 2000]
+HOSTILE = [
+    "<script>alert(1)</script>",
+    "x\r\nSet-Cookie: injected=1",
+    "x\nlevel=error event=injected",
+    "\x1b[2J",
+    "'; SELECT pg_sleep(60); --",
+    "../../platform.key",
+    "\0",
+    "\udcff",
+    "a" * 2000,
+]
 INTERNALS = re.compile(r"127\.0\.0\.1:\d|unix:|/run/bookstore|\.cc:\d|SQLSTATE|database:|SELECT \w+ FROM")
 
 
@@ -23,8 +33,10 @@ def routes(shop):
     found = []
     for pattern, item in document["paths"].items():
         for method in item.keys() & {"get", "post", "delete"}:
-            parameters = [document["components"]["parameters"][each["$ref"].split("/")[-1]] if "$ref" in each else each
-                          for each in item[method].get("parameters", [])]
+            parameters = [
+                document["components"]["parameters"][each["$ref"].split("/")[-1]] if "$ref" in each else each
+                for each in item[method].get("parameters", [])
+            ]
             found.append((method.upper(), pattern, [each["name"] for each in parameters if each["in"] == "query"]))
     pages = json.loads((ROOT / "web" / "routes.json").read_text())["pages"]
     return [route for route in found if route[1] != "/admin/v1/events"] + [("GET", page, ["q"]) for page in pages]
@@ -47,7 +59,9 @@ def test_every_route_survives_hostile_parameters_and_sends_security_headers(shop
                 assert response.headers["Referrer-Policy"] in ("no-referrer", "same-origin"), where
                 assert "frame-ancestors 'none'" in response.headers["Content-Security-Policy"], where
                 assert "unsafe-" not in response.headers["Content-Security-Policy"], where
-                assert "injected" not in response.headers.get("Set-Cookie", "") and "Server" not in response.headers, where
+                assert "injected" not in response.headers.get("Set-Cookie", "") and "Server" not in response.headers, (
+                    where
+                )
                 if "json" not in response.headers.get("Content-Type", ""):
                     assert "alert(1)" not in response.text, where
                 elif response.text:
@@ -77,6 +91,15 @@ def test_logs_record_a_failed_sign_in_and_contain_no_credential_or_personal_data
     shop.run("down")  # flushes the logs
     logs = all_logs(shop)
     assert re.search(r"event=operator_authentication_failed .*client=8\.8\.4\.5", logs)
-    for secret in (card, key, wrong_token, "canary@", "Canary Name", accepted.json["customer_token"], admin_token(shop),
-                   cookie.split(";")[0].split("=")[1], *passwords):
+    for secret in (
+        card,
+        key,
+        wrong_token,
+        "canary@",
+        "Canary Name",
+        accepted.json["customer_token"],
+        admin_token(shop),
+        cookie.split(";")[0].split("=")[1],
+        *passwords,
+    ):
         assert secret not in logs

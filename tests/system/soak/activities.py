@@ -1,4 +1,5 @@
 """The shoppers and the operator of the soak test. Each activity returns whether it has made progress."""
+
 import collections
 import contextlib
 import csv
@@ -20,11 +21,13 @@ with open(ROOT / "data" / "catalogue.csv", newline="") as sample_file:
 
 def request_until_answered(platform, method, path, body, headers, token, client):
     """Repeats a request whose connection fails. Many clients share the load, so that the default rate limits hold."""
+
     def attempt():
         try:
             return request(platform, method, path, body, headers, token, client or f"10.0.{random.randrange(250)}.1")
         except (ConnectionError, http.client.IncompleteRead):
             return None
+
     return wait_for(attempt, f"a connection for {method} {path}", TIMEOUT_SECONDS)
 
 
@@ -39,8 +42,13 @@ class Activities:
 
     def browse(self, rng):
         book = rng.choice(SAMPLE)
-        for path in ("highlights", "books?sort=-price", f"books/{book['id']}", f"books/{book['id']}/similar",
-                     f"suggestions?books={book['id']}"):
+        for path in (
+            "highlights",
+            "books?sort=-price",
+            f"books/{book['id']}",
+            f"books/{book['id']}/similar",
+            f"suggestions?books={book['id']}",
+        ):
             self.get(f"/v1/{path}")
         return bool(self.get("/v1/books?" + urllib.parse.urlencode({"q": book["title"]}))["items"])
 
@@ -75,8 +83,10 @@ class Activities:
     def import_books(self, rng):
         """Renames the books that are being sold, so that they get new vectors and the catalogue keeps its size."""
         title, file = f"Edition {rng.randrange(10**6)}", self.platform.state / "books.csv"
-        file.write_text("id,title,authors,price_minor,currency,stock\n"
-                        + "".join(f"{book},{title} of {book},A. Writer,940,EUR,100000\n" for book in BOOKS))
+        file.write_text(
+            "id,title,authors,price_minor,currency,stock\n"
+            + "".join(f"{book},{title} of {book},A. Writer,940,EUR,100000\n" for book in BOOKS)
+        )
         self.command("import", file)
         return wait_for(lambda: self.get(f"/v1/books/{BOOKS[0]}")["title"].startswith(title), "the imported title")
 
@@ -88,16 +98,23 @@ class Activities:
 
     def command(self, *words):
         """Runs a command, and repeats it only if it reported an error while the database was down."""
+
         def attempt():
             before = self.database_start_time()
-            result = subprocess.run([BIN / "bookstore", *words, "--state", self.platform.state], text=True,
-                                    capture_output=True, timeout=TIMEOUT_SECONDS)
+            result = subprocess.run(
+                [BIN / "bookstore", *words, "--state", self.platform.state],
+                text=True,
+                capture_output=True,
+                timeout=TIMEOUT_SECONDS,
+            )
             assert result.returncode == 0 or result.returncode > 0 and self.database_start_time() != before, result
             return result.returncode == 0
+
         wait_for(attempt, words[0], TIMEOUT_SECONDS)
 
     def database_start_time(self):
         def query():
             with contextlib.suppress(subprocess.CalledProcessError):
                 return sql(self.platform, "SELECT pg_postmaster_start_time()")
+
         return wait_for(query, "the database", TIMEOUT_SECONDS)

@@ -1,4 +1,5 @@
 """Samples of a process's memory, threads and descriptors, and the rule by which they are flat."""
+
 import collections
 import os
 import pathlib
@@ -28,7 +29,8 @@ def trend(samples, resource):
     """
     assert len(samples) >= SAMPLES_MIN, "too few samples"
     third = len(samples) // 3
-    early, late = (statistics.median_low(getattr(each, resource) for each in part)
-                   for part in (samples[:third], samples[-third:]))
+    early, late = (
+        statistics.median_low(getattr(each, resource) for each in part) for part in (samples[:third], samples[-third:])
+    )
     allowed = GROWTH_MAX[resource]
     return Trend(early, late, allowed, late - early <= allowed and len({each.pid for each in samples}) == 1)

@@ -1,4 +1,5 @@
 """The flatness rule of the soak test, on generated series of 30 minutes."""
+
 import os
 
 import pytest

@@ -1,4 +1,5 @@
 """An hour of mixed load and faults on a shop with the default settings. tests/README.md lists the requirements."""
+
 import collections
 import concurrent.futures
 import csv
@@ -22,8 +23,14 @@ SECONDS = 60 * int(os.environ.get("BOOKSTORE_SOAK_MINUTES", "60"))
 FAULT_INTERVAL_SECONDS = SECONDS / 30
 RESULTS = ROOT / "build" / "soak"
 # By activity: the number of threads, and the seconds between the runs of each.
-LOAD = {"browse": (8, 4), "purchase": (8, 4), "ship": (1, 1), "refund": (1, 5),
-        "import_books": (1, min(50, SECONDS / 12)), "back_up": (1, min(290, SECONDS / 4))}
+LOAD = {
+    "browse": (8, 4),
+    "purchase": (8, 4),
+    "ship": (1, 1),
+    "refund": (1, 5),
+    "import_books": (1, min(50, SECONDS / 12)),
+    "back_up": (1, min(290, SECONDS / 4)),
+}
 PEAK_START, HALF = SECONDS / 3, SECONDS / 2
 PEAK_ACTIVITIES = ("browse", "purchase", "ship", "refund")
 PAST_ATTEMPTS = 250_000  # Exceeds each limit of fraud_detection::Counters::Config.
@@ -41,10 +48,13 @@ def add_past_attempts(platform):
 
     The counters grow until they are full, which would take a day at this load and could hide a leak.
     """
-    sql(platform, f"""
+    sql(
+        platform,
+        f"""
         INSERT INTO fraud.attempt (intent, order_key, card, email, address, network, recipient, at_ms, currency, amount_minor)
         SELECT n, n, n, n, n, n, n, 1000 * (extract(epoch FROM now()) - n), {int.from_bytes(b"EUR", "big")}, 2000
-        FROM generate_series(1, {PAST_ATTEMPTS}) n""")
+        FROM generate_series(1, {PAST_ATTEMPTS}) n""",
+    )
 
 
 def plan_faults(services, rng):
@@ -112,9 +122,11 @@ class Soak:
     def run(self):
         self.activities.import_books(random.Random(self.seed))
         (RESULTS / "samples.csv").write_text(",".join(resource_use.Sample._fields) + "\n")
-        tasks = [(self.take_samples, 1.9, 0),  # The interval is out of step with the load.
-                 (self.inject_fault, FAULT_INTERVAL_SECONDS, FAULT_INTERVAL_SECONDS / 2),
-                 (self.inject_fault, FAULT_INTERVAL_SECONDS, PEAK_START, HALF)]
+        tasks = [
+            (self.take_samples, 1.9, 0),  # The interval is out of step with the load.
+            (self.inject_fault, FAULT_INTERVAL_SECONDS, FAULT_INTERVAL_SECONDS / 2),
+            (self.inject_fault, FAULT_INTERVAL_SECONDS, PEAK_START, HALF),
+        ]
         for name, (threads, interval) in LOAD.items():
             task = getattr(self.activities, name)
             tasks += [(task, interval, interval * i / threads) for i in range(threads)]
@@ -164,11 +176,18 @@ class Soak:
         report(f"\naccepted orders: {dict(collections.Counter(outcomes.values()))}")
         rows = [row.split("|") for row in sql(self.platform, "SELECT order_id, state FROM orders.orders").split()]
         assert {order: state for order, state in rows if order in outcomes or state != "rejected"} == outcomes
-        endings = sql(self.platform, "SELECT order_id, substr(type, 7) FROM orders.change "
-                                     "WHERE type ~ '^order.(completed|failed|canceled|rejected)$'").split()
-        assert sorted(row for row in endings if row.split("|")[0] in outcomes) == sorted(map("|".join, outcomes.items()))
-        captured = sql(self.platform, "SELECT split_part(key, ':', 1) FROM sandbox.operation "
-                                      "WHERE kind = 'capture' AND outcome = 'approved'").split()
+        endings = sql(
+            self.platform,
+            "SELECT order_id, substr(type, 7) FROM orders.change "
+            "WHERE type ~ '^order.(completed|failed|canceled|rejected)$'",
+        ).split()
+        assert sorted(row for row in endings if row.split("|")[0] in outcomes) == sorted(
+            map("|".join, outcomes.items())
+        )
+        captured = sql(
+            self.platform,
+            "SELECT split_part(key, ':', 1) FROM sandbox.operation WHERE kind = 'capture' AND outcome = 'approved'",
+        ).split()
         assert sorted(captured) == sorted(order for order, state in outcomes.items() if state == "completed")
 
 

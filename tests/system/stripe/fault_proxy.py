@@ -1,4 +1,5 @@
 """An HTTP proxy between the payment service and a double of Stripe, which records calls and injects faults."""
+
 import collections
 import dataclasses
 import http.server
@@ -45,6 +46,7 @@ class Call:
 class FaultProxy(http.server.ThreadingHTTPServer):
     """`choose_fault(call)` returns a key of FAULTS, an HTTP status as text, or None. `after_execution(call, body)`
     runs before the response is sent. Both run on the proxy's threads. `live` presents all objects as live mode's."""
+
     request_queue_size = 256
 
     def __init__(self, double, live=False):

@@ -1,4 +1,5 @@
 """Installs three independent imitations of Stripe into .cache/stripe, and runs them on loopback (docs/adr/0091)."""
+
 import contextlib
 import fcntl
 import http.client
@@ -42,8 +43,21 @@ def _installed(name, pins, install):
 def _conda(folder, *packages):
     if not shutil.which("micromamba"):
         pytest.fail(f"{packages[0]} is installed from conda-forge; put micromamba on the PATH (tests/README.md)", False)
-    subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", folder, "--override-channels",
-                    "--channel", "conda-forge", *packages], check=True)
+    subprocess.run(
+        [
+            "micromamba",
+            "create",
+            "--yes",
+            "--quiet",
+            "--prefix",
+            folder,
+            "--override-channels",
+            "--channel",
+            "conda-forge",
+            *packages,
+        ],
+        check=True,
+    )
 
 
 def conda_package(name, version):
@@ -56,8 +70,21 @@ def _python_with(requirements_name, create_environment):
 
     def install(folder):
         create_environment(folder)
-        subprocess.run([folder / "bin" / "python", "-m", "pip", "install", "--quiet", "--disable-pip-version-check",
-                        "--require-hashes", "-r", requirements], check=True)
+        subprocess.run(
+            [
+                folder / "bin" / "python",
+                "-m",
+                "pip",
+                "install",
+                "--quiet",
+                "--disable-pip-version-check",
+                "--require-hashes",
+                "-r",
+                requirements,
+            ],
+            check=True,
+        )
+
     return _installed(name, PYTHON + requirements.read_text(), install) / "bin" / "python"
 
 
@@ -65,7 +92,11 @@ def _build_stripe_mock(folder):
     with tempfile.TemporaryDirectory(dir=CACHE) as work:
         _conda(f"{work}/compiler", GO)
         environment = {name: value for name, value in os.environ.items() if name != "GOROOT"} | {
-            "GOBIN": str(folder), "GOPATH": f"{work}/path", "GOCACHE": f"{work}/cache", "CGO_ENABLED": "0"}
+            "GOBIN": str(folder),
+            "GOPATH": f"{work}/path",
+            "GOCACHE": f"{work}/cache",
+            "CGO_ENABLED": "0",
+        }
         subprocess.run([f"{work}/compiler/bin/go", "install", "-modcacherw", STRIPE_MOCK], env=environment, check=True)
 
 
@@ -87,8 +118,13 @@ class Double:
         """Returns the status and the parsed body."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
         with contextlib.closing(connection):
-            connection.request(method, self.prefix + target, body, headers or {
-                "Authorization": f"Bearer {SECRET_KEY}", "Content-Type": "application/x-www-form-urlencoded"})
+            connection.request(
+                method,
+                self.prefix + target,
+                body,
+                headers
+                or {"Authorization": f"Bearer {SECRET_KEY}", "Content-Type": "application/x-www-form-urlencoded"},
+            )
             response = connection.getresponse()
             return response.status, json.loads(response.read() or "{}")
 
@@ -104,8 +140,10 @@ class Double:
 
     def payment_method(self, number):
         """Does what Stripe.js does with a card, and returns the id."""
-        return self.post("/v1/payment_methods", {"type": "card", "card[number]": number, "card[exp_month]": 12,
-                                                 "card[exp_year]": 2040, "card[cvc]": 123})["id"]
+        return self.post(
+            "/v1/payment_methods",
+            {"type": "card", "card[number]": number, "card[exp_month]": 12, "card[exp_year]": 2040, "card[cvc]": 123},
+        )["id"]
 
     def all_of(self, kind):
         """Returns all objects of a list, such as payment_intents."""
@@ -126,6 +164,7 @@ def _running(command_for_port, prefix="", port=0):
         assert process.poll() is None, "the double has exited"
         with socket.socket() as client:
             return client.connect_ex(("127.0.0.1", port)) == 0
+
     with subprocess.Popen(command_for_port(port), stdout=subprocess.DEVNULL) as process:
         try:
             wait_for(is_listening, "the double's port", 120)
@@ -137,8 +176,9 @@ def _running(command_for_port, prefix="", port=0):
 def stripe_mock():
     """Stripe's own mock. It validates requests against Stripe's schema, and has no state."""
     program = _installed("stripe-mock", STRIPE_MOCK, _build_stripe_mock) / "stripe-mock"
-    return _running(lambda port: [program, "-strict-version-check", "-http-addr", f"127.0.0.1:{port}",
-                                  "-https-addr", "127.0.0.1:0"])
+    return _running(
+        lambda port: [program, "-strict-version-check", "-http-addr", f"127.0.0.1:{port}", "-https-addr", "127.0.0.1:0"]
+    )
 
 
 def seahaven():
@@ -150,14 +190,28 @@ def handle(context, request):  # The double does not know this parameter. stripe
     request = dataclasses.replace(request, body=request.body.replace(b"use_stripe_sdk=true", b""))
     return seahaven_stripe_world.http_api.handle(context, request)
 seahaven.http.main(seahaven_stripe_world.world, handle)"""
-    return _running(lambda port: [python, "-c", main, "--host", "127.0.0.1", "--port", str(port),
-                                  "--reset-options", '{"startup": {"livemode": false}}'], "/worlds/shop")
+    return _running(
+        lambda port: [
+            python,
+            "-c",
+            main,
+            "--host",
+            "127.0.0.1",
+            "--port",
+            str(port),
+            "--reset-options",
+            '{"startup": {"livemode": false}}',
+        ],
+        "/worlds/shop",
+    )
 
 
 def localstripe(port=0):
     """Completes challenges and sends signed webhooks. It ignores idempotency keys and captures a canceled intent."""
-    python = _python_with("localstripe.requirements.txt",
-                          lambda folder: subprocess.run([sys.executable, "-m", "venv", folder], check=True))
+    python = _python_with(
+        "localstripe.requirements.txt",
+        lambda folder: subprocess.run([sys.executable, "-m", "venv", folder], check=True),
+    )
     # Its own command listens on every address and writes its state to a shared file.
     main = """
 import sys

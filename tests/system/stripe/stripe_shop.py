@@ -1,4 +1,5 @@
 """A platform that is configured for a double of Stripe, and its buyers."""
+
 import contextlib
 import hashlib
 import hmac
@@ -25,10 +26,17 @@ def stripe_options(platform, api_url=None):
     for name, text in ("stripe.key", SECRET_KEY), ("stripe.webhook", f"whsec_previous\n{WEBHOOK_SECRET}\n"):
         (platform.state / f"test-{name}").touch(0o600)
         (platform.state / f"test-{name}").write_text(text)
-    return ["--payment-provider", "stripe", "--stripe-publishable-key", "pk_test_123",
-            "--stripe-secret-key-file", platform.state / "test-stripe.key",
-            "--stripe-webhook-secret-file", platform.state / "test-stripe.webhook",
-            *(["--stripe-api-url", api_url] if api_url else [])]
+    return [
+        "--payment-provider",
+        "stripe",
+        "--stripe-publishable-key",
+        "pk_test_123",
+        "--stripe-secret-key-file",
+        platform.state / "test-stripe.key",
+        "--stripe-webhook-secret-file",
+        platform.state / "test-stripe.webhook",
+        *(["--stripe-api-url", api_url] if api_url else []),
+    ]
 
 
 @contextlib.contextmanager
@@ -38,8 +46,14 @@ def stripe_shop(double, *options):
         policy = json.loads((ROOT / "data/failure_policy.json").read_text())
         policy["calls"]["fraud"]["checkout"]["fallback"] = "refuse"
         (platform.state / "test-policy.json").write_text(json.dumps(policy))
-        platform.up(*stripe_options(platform, proxy.url), "--stripe-requests-per-second", 500,
-                    "--failure-policy", platform.state / "test-policy.json", *options)
+        platform.up(
+            *stripe_options(platform, proxy.url),
+            "--stripe-requests-per-second",
+            500,
+            "--failure-policy",
+            platform.state / "test-policy.json",
+            *options,
+        )
         shop = StripeShop(platform, proxy)
         shop.add_books([(BOOK, 940, "EUR", 100_000)])
         yield shop
@@ -54,8 +68,10 @@ class StripeShop:
     def add_books(self, rows):
         """Each row has an id, a price in minor units, a currency and the stock."""
         file = self.platform.state / "test-books.csv"
-        file.write_text("id,price_minor,currency,stock,title\n" +
-                        "".join(",".join(map(str, row)) + ",A Test Book\n" for row in rows))
+        file.write_text(
+            "id,price_minor,currency,stock,title\n"
+            + "".join(",".join(map(str, row)) + ",A Test Book\n" for row in rows)
+        )
         self.platform.run("import", file)
 
     def purchase(self, card=APPROVED, book=BOOK, quantity=1, review=False):
@@ -64,30 +80,48 @@ class StripeShop:
         # A disposable address and a card from another country together lead to a review.
         email = f"buyer{number}@{'mailinator.com' if review else 'example.org'}"
         address = {"line1": f"Hauptstraße {number}", "city": "Berlin", "postal_code": "10115", "country": "DE"}
-        return Purchase(self, f"198.{18 + number // 256}.{number % 256}.7", {
-            "items": [{"book_id": book, "quantity": quantity}], "billing_address": address,
-            "customer": {"name": "Ada Reader", "email": email}, "payment": {"method": self.stripe.payment_method(card)}})
+        return Purchase(
+            self,
+            f"198.{18 + number // 256}.{number % 256}.7",
+            {
+                "items": [{"book_id": book, "quantity": quantity}],
+                "billing_address": address,
+                "customer": {"name": "Ada Reader", "email": email},
+                "payment": {"method": self.stripe.payment_method(card)},
+            },
+        )
 
     def sell_last_copy(self, book):
         assert self.purchase(book=book).place().wait_until()["status"] == "completed"
 
     def send_webhook(self, subject, secret=WEBHOOK_SECRET, event_type="payment_intent.amount_capturable_updated"):
         """Sends an event as Stripe does, and returns the response."""
-        body = json.dumps({"id": "evt_1", "type": event_type, "livemode": False, "data": {"object": subject}},
-                          indent=2)
+        body = json.dumps({"id": "evt_1", "type": event_type, "livemode": False, "data": {"object": subject}}, indent=2)
         now = int(time.time())
         signature = hmac.new(secret.encode(), f"{now}.{body}".encode(), hashlib.sha256).hexdigest()
-        return request(self.platform, "POST", "/v1/webhooks/stripe", body, client="203.0.113.9", headers={
-            "Stripe-Signature": f"t={now},v1={signature},v0=00", "Accept": "*/*; q=0.5, application/xml",
-            "Content-Type": "application/json; charset=utf-8"})
+        return request(
+            self.platform,
+            "POST",
+            "/v1/webhooks/stripe",
+            body,
+            client="203.0.113.9",
+            headers={
+                "Stripe-Signature": f"t={now},v1={signature},v0=00",
+                "Accept": "*/*; q=0.5, application/xml",
+                "Content-Type": "application/json; charset=utf-8",
+            },
+        )
 
     def sql(self, statement):
         return sql(self.platform, statement)
 
     def metrics(self, service):
         endpoints = json.loads((self.platform.state / "endpoints.json").read_text())
-        address = (endpoints["orchestrator_metrics"][0] if service == "orchestrator" else
-                   endpoints["services"][service]["metrics"])
+        address = (
+            endpoints["orchestrator_metrics"][0]
+            if service == "orchestrator"
+            else endpoints["services"][service]["metrics"]
+        )
         return urllib.request.urlopen(f"http://{address}/metrics").read().decode()
 
     def logs(self):
@@ -105,16 +139,19 @@ class Purchase:
 
     def call(self, method, path, body=None, headers=None, token=None):
         """Repeats a request while its error is retryable, as the pages do."""
+
         def attempt():
             response = request(self.shop.platform, method, path, body, headers, token or self.token, self.client)
             if response.status < 400 or not response.json.get("retryable"):
                 return response
             time.sleep(int(response.headers["Retry-After"] or 1))
+
         return wait_for(attempt, f"a response to {method} {path}", TIMEOUT_SECONDS)
 
     def quote(self):
-        return self.call("POST", "/v1/quotes",
-                         {"items": self.body["items"], "shipping_address": self.body["billing_address"]})
+        return self.call(
+            "POST", "/v1/quotes", {"items": self.body["items"], "shipping_address": self.body["billing_address"]}
+        )
 
     def submit(self):
         return self.call("POST", "/v1/checkout", self.body, {"Idempotency-Key": self.key})
@@ -135,8 +172,14 @@ class Purchase:
         """Returns the order once it has one of the statuses or has ended."""
         deadline = time.monotonic() + TIMEOUT_SECONDS
         while (order := self.order())["status"] not in statuses + ENDED:
-            assert time.monotonic() < deadline, (order, [(call.operation, call.fault, call.status) for call in
-                                                 self.shop.proxy.calls if call.payment_method == self.payment_method])
+            assert time.monotonic() < deadline, (
+                order,
+                [
+                    (call.operation, call.fault, call.status)
+                    for call in self.shop.proxy.calls
+                    if call.payment_method == self.payment_method
+                ],
+            )
             time.sleep(0.5)
         return order
 
@@ -145,9 +188,11 @@ class Purchase:
 
     def wait_for_challenge(self):
         """Returns the client secret, or None if the payment has ended without a challenge."""
+
         def decided():
             payment = self.payment()
             return payment if payment["status"] != "pending" else time.sleep(0.5)
+
         return wait_for(decided, f"the challenge of {self.id}", TIMEOUT_SECONDS).get("client_secret")
 
     def cancel(self):
@@ -157,8 +202,9 @@ class Purchase:
         return self.call("GET", f"/admin/v1/orders/{self.id}", token=admin_token(self.shop.platform)).json
 
     def operate(self, action, body=None):
-        return self.call("POST", f"/admin/v1/orders/{self.id}/{action}", body or {},
-                         token=admin_token(self.shop.platform))
+        return self.call(
+            "POST", f"/admin/v1/orders/{self.id}/{action}", body or {}, token=admin_token(self.shop.platform)
+        )
 
     @property
     def intent_path(self):

@@ -1,4 +1,5 @@
 """Orders that await their payment, with the sandbox provider (docs/protocol.md A4 to A10)."""
+
 import concurrent.futures
 import json
 import random
@@ -31,8 +32,11 @@ def paid_body(shop, method="pm_card_visa", book=None, quantity=1):
     del body["card"]
     quote = request(shop, "POST", "/v1/quotes", {"items": body["items"], "shipping_address": {"country": "EE"}})
     assert quote.status == 200, quote.text
-    return {**body, "payment": {"method": f"{method}_{uuid.uuid4().hex}"},
-            "expected_total": quote.json["totals"]["grand"]}
+    return {
+        **body,
+        "payment": {"method": f"{method}_{uuid.uuid4().hex}"},
+        "expected_total": quote.json["totals"]["grand"],
+    }
 
 
 def place(shop, body, key=None, client=None):
@@ -45,8 +49,9 @@ def place(shop, body, key=None, client=None):
 
 
 def post(shop, placed, action, body=None):
-    response = request(shop, "POST", f"/v1/orders/{placed.json['id']}/{action}", body,
-                       token=placed.json["customer_token"])
+    response = request(
+        shop, "POST", f"/v1/orders/{placed.json['id']}/{action}", body, token=placed.json["customer_token"]
+    )
     assert response.status == 200, response.text
     return response.json
 
@@ -55,6 +60,7 @@ def payment_result(shop, placed):
     def not_pending():
         result = post(shop, placed, "payment")
         return result if result["status"] != "pending" else None
+
     return wait_for(not_pending, "the result of the authorisation")
 
 
@@ -90,8 +96,13 @@ def test_approved_card_is_charged_once_without_a_call_from_the_page(shop):
     assert (replayed["id"], replayed["status"]) == (placed.json["id"], "completed")
 
 
-@pytest.mark.parametrize("method, reason", [("pm_card_chargeDeclinedInsufficientFunds", "insufficient_funds"),
-                                            ("pm_card_chargeDeclinedLostCard", "card_declined")])
+@pytest.mark.parametrize(
+    "method, reason",
+    [
+        ("pm_card_chargeDeclinedInsufficientFunds", "insufficient_funds"),
+        ("pm_card_chargeDeclinedLostCard", "card_declined"),
+    ],
+)
 def test_declined_card_shows_a_safe_code_and_frees_the_key(shop, method, reason):
     key = str(uuid.uuid4())
     placed = place(shop, paid_body(shop, method), key)
@@ -108,8 +119,9 @@ def test_passed_challenge_completes_the_order_and_its_secret_is_not_stored(shop)
     assert_charged_once(shop, placed)
     database = json.loads((shop.state / "endpoints.json").read_text())["database"]
     # The schema `sandbox` is the provider's own storage.
-    dump = subprocess.run(["pg_dump", "--data-only", "--exclude-schema=sandbox", database], check=True,
-                          stdout=subprocess.PIPE).stdout
+    dump = subprocess.run(
+        ["pg_dump", "--data-only", "--exclude-schema=sandbox", database], check=True, stdout=subprocess.PIPE
+    ).stdout
     logs = b"".join(path.read_bytes() for path in shop.state.glob("logs/*") if path.is_file())
     assert placed.json["id"].encode() in dump and b"service=payment" in logs
     for stored in (dump, logs):
@@ -204,8 +216,11 @@ def test_500_abandoned_challenges_at_most_double_the_time_of_a_good_order(shop, 
         seconds_to_complete(platform)
         seconds_to_complete(shop)
     with concurrent.futures.ThreadPoolExecutor(4) as threads:
-        list(threads.map(lambda n: place(shop, paid_body(shop, CHALLENGE), client=f"11.{n // 250}.{n % 250}.7"),
-                         range(500)))
+        list(
+            threads.map(
+                lambda n: place(shop, paid_body(shop, CHALLENGE), client=f"11.{n // 250}.{n % 250}.7"), range(500)
+            )
+        )
     open_challenges = "SELECT count(*) FROM sandbox.published_ledger WHERE outcome = 'open'"
     wait_for(lambda: sql(shop, open_challenges) == "500", "500 open challenges", seconds=120)
     in_executor = "SELECT count(*) FROM orders.orders WHERE state IN ('submitting', 'accepted', 'executing')"

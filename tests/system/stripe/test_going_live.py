@@ -2,6 +2,7 @@
 
 The tests share the shop. The proxy presents seahaven's objects as those of live mode.
 """
+
 import csv
 import datetime
 import re
@@ -20,8 +21,12 @@ from stripe_shop import StripeShop
 from test_settings import DOCUMENTED, attempt, live_options
 
 LOCAL_RATES = re.findall(r"```toml\n(.*?)```", (ROOT / "docs/selling.md").read_text(), re.DOTALL)[1]
-SETTINGS = (DOCUMENTED.replace("Europe/Berlin", "America/New_York").replace("tax = true", "tax = false")
-            .replace('["DE", "AT"]', '["US"]') + LOCAL_RATES)
+SETTINGS = (
+    DOCUMENTED.replace("Europe/Berlin", "America/New_York")
+    .replace("tax = true", "tax = false")
+    .replace('["DE", "AT"]', '["US"]')
+    + LOCAL_RATES
+)
 
 
 def stock_of(platform, book):
@@ -67,9 +72,17 @@ def live(tmp_path_factory):
         after_crash = stock_of(platform, "own"), sql(platform, "SELECT count(*) FROM orders.orders WHERE hidden")
         output = go_live()
         yield types.SimpleNamespace(
-            platform=platform, shop=StripeShop(platform, proxy), mailpit=mailpit, settings=folder / "shop.toml",
-            trial=trial, unfinished=unfinished, refusal=refusal, stock_after_refusal=stock_after_refusal, output=output,
-            after_crash=after_crash)
+            platform=platform,
+            shop=StripeShop(platform, proxy),
+            mailpit=mailpit,
+            settings=folder / "shop.toml",
+            trial=trial,
+            unfinished=unfinished,
+            refusal=refusal,
+            stock_after_refusal=stock_after_refusal,
+            output=output,
+            after_crash=after_crash,
+        )
         proxy.shutdown()
 
 
@@ -127,13 +140,17 @@ def test_trial_orders_are_hidden_and_commit_no_stock(live):
     platform.run("audit")
 
 
-@pytest.mark.parametrize("region, postal_code, tax", [
-    ("NY", "11201", ["8.875", "8.88", "NY", "New York City"]),
-    ("NJ", "11201", ["8.875", "8.88", "NY", "New York City"]),
-    ("NY", "US-11201", ["8.875", "8.88", "NY", "New York City"]),
-    ("NY", "14201", ["4", "4.00", "NY", ""]),
-    ("NJ", "14201", ["4", "4.00", "NY", ""]),
-    ("NJ", "07030", ["0", "0.00", "", ""])])
+@pytest.mark.parametrize(
+    "region, postal_code, tax",
+    [
+        ("NY", "11201", ["8.875", "8.88", "NY", "New York City"]),
+        ("NJ", "11201", ["8.875", "8.88", "NY", "New York City"]),
+        ("NY", "US-11201", ["8.875", "8.88", "NY", "New York City"]),
+        ("NY", "14201", ["4", "4.00", "NY", ""]),
+        ("NJ", "14201", ["4", "4.00", "NY", ""]),
+        ("NJ", "07030", ["0", "0.00", "", ""]),
+    ],
+)
 def test_export_has_the_jurisdiction_of_the_postal_code(live, region, postal_code, tax):
     order = complete(purchase_in(live, region, postal_code))
     [row] = [row for row in exported(live.platform) if row["order_id"] == order.id]
@@ -145,7 +162,8 @@ def test_month_ends_at_local_midnight(live):
     paid = datetime.datetime(2026, 3, 31, 23, 59, 59, tzinfo=zoneinfo.ZoneInfo("America/New_York"))
     sql(live.platform, f"UPDATE orders.orders SET updated_at = '{paid}' WHERE order_id = '{order.id}'")
     assert [(row["date"], row["time"]) for row in exported(live.platform, "2026-03-01", "2026-03-31")] == [
-        ("2026-03-31", "23:59:59")]
+        ("2026-03-31", "23:59:59")
+    ]
     assert exported(live.platform, "2026-04-01", "2026-04-30") == []
 
 
@@ -173,7 +191,9 @@ def test_owner_gets_mail_for_sale_shortfall_withdrawal_and_unmatched_refund(live
     live.shop.stripe.post("/v1/refunds", {"payment_intent": purchase.intent()["id"], "amount": 100})
     sql(live.platform, f"SELECT orders.request_refund_sync('{order.id}')")
     wait_for_notice(live, "Refund to book", order)
-    assert "refund.unmatched" in [change["type"] for change in expect(200, admin(live.platform, "GET", "/changes"))["items"]]
+    assert "refund.unmatched" in [
+        change["type"] for change in expect(200, admin(live.platform, "GET", "/changes"))["items"]
+    ]
     assert expect(200, admin(live.platform, "GET", "/tasks"))["items"]
 
 
@@ -183,7 +203,9 @@ def test_new_settings_stop_mail_for_paid_orders_and_leave_old_receipts(live):
     wait_for(lambda: "Successor" in call(live.platform, "GET", "/v1/shop").text, "the reload")
     new = complete(purchase_in(live))
     assert [order.as_operator("GET", "/receipt").json["seller"]["name"] for order in (old, new)] == [
-        "Quill & Co GmbH", "Successor"]
+        "Quill & Co GmbH",
+        "Successor",
+    ]
     expect(200, new.as_buyer("POST", "/cancel"))
     wait_for_notice(live, "Order canceled", new)
     assert subjects_to(live, "orders@quill.example").count(new.id[-8:]) == 1
@@ -192,6 +214,7 @@ def test_new_settings_stop_mail_for_paid_orders_and_leave_old_receipts(live):
 def test_status_reports_refused_payments_until_one_succeeds(live):
     def is_reported():
         return "Stripe refused to create the last 3 payments" in live.platform.run("status", check=False)
+
     live.shop.proxy.choose_fault = lambda call: "400" if call.operation == "create" else None
     for _ in range(3):
         assert purchase_in(live).place().wait_until()["status"] == "rejected"

@@ -1,4 +1,5 @@
 """Many buyers of few copies, and books that leave the catalogue during an order. The sandbox responds after 400 ms."""
+
 import collections
 import concurrent.futures
 import json
@@ -12,8 +13,16 @@ import pytest
 
 from conftest import temporary_platform
 from security.shop_client import admin_token, checkout, finished_order, request, wait_for
-from test_awaiting_payment import (CHALLENGE, assert_charged_once, assert_released, open_challenge, order_in_review,
-                                   paid_body, place, post)
+from test_awaiting_payment import (
+    CHALLENGE,
+    assert_charged_once,
+    assert_released,
+    open_challenge,
+    order_in_review,
+    paid_body,
+    place,
+    post,
+)
 
 DECLINED = "pm_card_chargeDeclined"
 
@@ -26,7 +35,9 @@ def shop():
 
 
 def import_table(shop, text):
-    response = request(shop, "POST", "/admin/v1/catalogue/import", text, {"Content-Type": "text/csv"}, admin_token(shop))
+    response = request(
+        shop, "POST", "/admin/v1/catalogue/import", text, {"Content-Type": "text/csv"}, admin_token(shop)
+    )
     assert response.status == 200, response.text
 
 

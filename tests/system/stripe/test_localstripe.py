@@ -1,4 +1,5 @@
 """Challenges (3-D Secure) and signed webhooks against localstripe."""
+
 import concurrent.futures
 import re
 
@@ -12,8 +13,10 @@ from stripe_shop import CHALLENGED, TIMEOUT_SECONDS, WEBHOOK_SECRET, stripe_shop
 @pytest.fixture(scope="module")
 def shop():
     with localstripe() as double, stripe_shop(double) as shop:
-        double.post("/_config/webhooks/shop", {"url": f"http://127.0.0.1:{shop.platform.port}/v1/webhooks/stripe",
-                                               "secret": WEBHOOK_SECRET})
+        double.post(
+            "/_config/webhooks/shop",
+            {"url": f"http://127.0.0.1:{shop.platform.port}/v1/webhooks/stripe", "secret": WEBHOOK_SECRET},
+        )
         yield shop
 
 
@@ -50,12 +53,14 @@ def test_failed_challenge_rejects_the_order_and_cancels_the_intent(shop):
 @pytest.mark.parametrize("steps", ["webhook page", "page webhook", "both", "webhook", "page", ""])
 def test_webhook_and_page_in_any_order_or_missing_give_one_order_and_one_capture(shop, steps):
     """https://github.com/medusajs/medusa/issues/13301"""
+
     def webhook():
         assert shop.send_webhook(purchase.intent()).status == 204
 
     def both():
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             list(pool.map(lambda step: step(), [webhook, purchase.payment] * 4))
+
     purchase = shop.purchase(CHALLENGED).place()
     assert purchase.wait_for_challenge()
     if steps == "webhook":  # Without polling, only the webhook can complete the order.
@@ -72,6 +77,7 @@ def test_webhook_and_page_in_any_order_or_missing_give_one_order_and_one_capture
 def test_only_the_shops_pages_allow_stripe(shop):
     def policy(path):
         return request(shop.platform, "GET", path).headers["Content-Security-Policy"]
+
     assert "https://js.stripe.com" in policy("/") and "unsafe-" not in policy("/")
     assert "stripe" not in policy("/console") + policy("/v1/shop")
 
@@ -84,4 +90,6 @@ def test_no_header_blocks_the_wallets(shop):
 
 def test_challenge_is_passed_failed_and_abandoned_in_a_browser(shop, monkeypatch):
     monkeypatch.setenv("PATH", path_with_npm())
-    run_browser_tests(shop.platform, *(path.name for path in PAGES.glob("stripe_*.js")), STRIPE_DOUBLE_URL=shop.stripe.url)
+    run_browser_tests(
+        shop.platform, *(path.name for path in PAGES.glob("stripe_*.js")), STRIPE_DOUBLE_URL=shop.stripe.url
+    )

@@ -1,4 +1,5 @@
 """The random sequences of the suite `fulfilment` against seahaven, with faults and signed webhooks."""
+
 import collections
 import os
 import random
@@ -45,8 +46,11 @@ class StripeSequence(Sequence):
         return self.statuses.setdefault(refund["id"], self.new_status)
 
     def choose_fault(self, call):
-        if (call.operation in ("refund", "list_refunds", "list_disputes") and
-                len(self.faults) < FAULTS_PER_SEQUENCE_MAX and self.fault_choices.random() < 0.1):
+        if (
+            call.operation in ("refund", "list_refunds", "list_disputes")
+            and len(self.faults) < FAULTS_PER_SEQUENCE_MAX
+            and self.fault_choices.random() < 0.1
+        ):
             self.faults += self.fault_choices.choices(list(FAULT_WEIGHTS), FAULT_WEIGHTS.values())
             return self.faults[-1]
 
@@ -95,8 +99,9 @@ class StripeSequence(Sequence):
         return self.is_finished
 
     def refund_in_dashboard(self, amount):
-        self.notify("refund.created",
-                    self.stripe.post("/v1/refunds", {"payment_intent": self.intent_id, "amount": amount}))
+        self.notify(
+            "refund.created", self.stripe.post("/v1/refunds", {"payment_intent": self.intent_id, "amount": amount})
+        )
 
     def open_dispute(self, dispute):
         if self.card == DISPUTED:
@@ -107,9 +112,13 @@ class StripeSequence(Sequence):
 
     def close_dispute(self, status):
         evidence = "winning_evidence" if status == "won" else "losing_evidence"
-        self.notify("charge.dispute.closed", self.stripe.post(
-            f"/v1/disputes/{self.listed('disputes')[0]['id']}",
-            {"evidence[uncategorized_text]": evidence, "submit": "true"}))
+        self.notify(
+            "charge.dispute.closed",
+            self.stripe.post(
+                f"/v1/disputes/{self.listed('disputes')[0]['id']}",
+                {"evidence[uncategorized_text]": evidence, "submit": "true"},
+            ),
+        )
 
 
 def test_random_refund_sequences_end_with_equal_ledgers_stock_and_e_mails(pytestconfig):
@@ -128,16 +137,24 @@ def test_random_refund_sequences_end_with_equal_ledgers_stock_and_e_mails(pytest
             sequence_of(body).notify("refund.created", body)
 
     def read_provider():
-        return ([(sequence_of(refund).order.id, refund["amount"], sequence_of(refund).status_of(refund))
-                 for refund in double.all_of("refunds")],
-                {intent["metadata"]["order_id"]: intent["amount_received"]
-                 for intent in double.all_of("payment_intents") if intent["amount_received"]})
+        return (
+            [
+                (sequence_of(refund).order.id, refund["amount"], sequence_of(refund).status_of(refund))
+                for refund in double.all_of("refunds")
+            ],
+            {
+                intent["metadata"]["order_id"]: intent["amount_received"]
+                for intent in double.all_of("payment_intents")
+                if intent["amount_received"]
+            },
+        )
 
     with seahaven() as double, stripe_shop(double, "--set", "orchestrator.client-limits=off") as shop:
         sequences = [StripeSequence(shop, pytestconfig.getoption("seed"), number) for number in range(SEQUENCES)]
         by_method = {sequence.payment_method: sequence for sequence in sequences}
         shop.proxy.choose_fault = lambda call: (
-            by_method[call.payment_method].choose_fault(call) if call.payment_method in by_method else None)
+            by_method[call.payment_method].choose_fault(call) if call.payment_method in by_method else None
+        )
         shop.proxy.after_execution = after_execution
         play_and_compare(shop.platform, sequences, read_provider)
         injected = collections.Counter(fault for sequence in sequences for fault in sequence.faults)

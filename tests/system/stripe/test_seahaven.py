@@ -1,4 +1,5 @@
 """Single scenarios against seahaven, and the validation of the adapter's requests by stripe-mock."""
+
 import os
 import re
 import subprocess
@@ -31,11 +32,20 @@ def order_in_review(shop, book=BOOK):
 
 
 def test_adapter_passes_the_contract_of_the_sandbox(shop):
-    environment = {"BOOKSTORE_STRIPE_API_URL": shop.proxy.url,
-                   "BOOKSTORE_STRIPE_SECRET_KEY_FILE": str(shop.platform.state / "test-stripe.key")}
-    result = subprocess.run([ROOT / "build/release/src/services/payment/stripe/stripe_test",
-                             "--gtest_also_run_disabled_tests", "--gtest_filter=StripeContract.*"],
-                            env=os.environ | environment, stdout=subprocess.PIPE, text=True)
+    environment = {
+        "BOOKSTORE_STRIPE_API_URL": shop.proxy.url,
+        "BOOKSTORE_STRIPE_SECRET_KEY_FILE": str(shop.platform.state / "test-stripe.key"),
+    }
+    result = subprocess.run(
+        [
+            ROOT / "build/release/src/services/payment/stripe/stripe_test",
+            "--gtest_also_run_disabled_tests",
+            "--gtest_filter=StripeContract.*",
+        ],
+        env=os.environ | environment,
+        stdout=subprocess.PIPE,
+        text=True,
+    )
     assert "[  PASSED  ] 1 test." in result.stdout, result.stdout
 
 
@@ -67,8 +77,13 @@ def test_every_listed_currency_is_charged_in_its_minor_unit_down_to_its_minimum(
     table = (ROOT / "src/shop/selling/payment_provider.cc").read_text()
     minimums = {currency: int(minimum) for currency, minimum in re.findall(r'\{"([A-Z]{3})", (\d+)\}', table)}
     assert {"EUR", "USD", "JPY"} < set(minimums)
-    shop.add_books([(f"bk_{currency}_{price}", price, currency, 5)
-                    for currency, minimum in minimums.items() for price in (minimum - 1, minimum)])
+    shop.add_books(
+        [
+            (f"bk_{currency}_{price}", price, currency, 5)
+            for currency, minimum in minimums.items()
+            for price in (minimum - 1, minimum)
+        ]
+    )
     for currency, minimum in minimums.items():
         assert shop.purchase(book=f"bk_{currency}_{minimum - 1}").quote().json["code"] == "total_below_minimum"
         purchase = shop.purchase(book=f"bk_{currency}_{minimum}").place()
@@ -93,8 +108,10 @@ def test_yen_are_not_multiplied_and_an_unlisted_currency_never_reaches_stripe(sh
 
 def test_failing_cancel_is_repeated_until_stripe_reports_it_and_nothing_is_captured(shop):
     """https://github.com/medusajs/medusa/issues/15623"""
+
     def row_state():
         return shop.sql(f"SELECT state FROM payment.participant WHERE order_id = '{purchase.id}'")
+
     purchase = order_in_review(shop)
     shop.proxy.choose_fault = lambda call: "500" if call.operation == "cancel" else None
     assert purchase.cancel().json["status"] == "canceled"
@@ -139,8 +156,11 @@ def test_refund_in_the_dashboard_after_a_foreign_capture_ends_the_abort(shop):
     assert purchase.id in shop.platform.run("audit", check=False)
 
     shop.stripe.post("/v1/refunds", {"payment_intent": purchase.intent()["id"]})
-    wait_for(lambda: shop.sql(f"SELECT state FROM payment.participant WHERE order_id = '{purchase.id}'") == "aborted",
-             "the abort", TIMEOUT_SECONDS)
+    wait_for(
+        lambda: shop.sql(f"SELECT state FROM payment.participant WHERE order_id = '{purchase.id}'") == "aborted",
+        "the abort",
+        TIMEOUT_SECONDS,
+    )
     shop.platform.run("audit", "--wait", 60)
 
 
@@ -149,8 +169,7 @@ def test_resolve_ends_an_order_with_a_partial_capture_in_the_dashboard(shop, dec
     purchase = order_in_review(shop)
     shop.stripe.post(purchase.intent_path + "/capture", {"amount_to_capture": 700})
     assert purchase.operate(decision).status < 300
-    wait_for(lambda: "resolve" in shop.platform.run("orders", "show", purchase.id),
-             "the discrepancy", TIMEOUT_SECONDS)
+    wait_for(lambda: "resolve" in shop.platform.run("orders", "show", purchase.id), "the discrepancy", TIMEOUT_SECONDS)
     for _ in range(2):
         shop.platform.run("orders", "resolve", purchase.id)
     assert purchase.wait_until()["status"] == status
@@ -183,6 +202,7 @@ def test_drill_changes_nothing_at_stripe_across_a_restart(shop):
 def test_revoked_key_is_reported_until_stripe_accepts_it_again(shop):
     def is_reported():
         return "wrong, expired or revoked" in shop.platform.run("status", check=False)
+
     assert not is_reported()
     shop.proxy.choose_fault = lambda call: "401"
     shop.platform.run("audit", check=False)
@@ -203,16 +223,33 @@ def test_every_request_of_the_adapter_passes_stripe_mock(shop):
     challenged.wait_for_release()
     # Another shop's captures fill the first page of the list, and the audit must ignore them.
     for _ in range(51):
-        shop.stripe.post("/v1/payment_intents", {
-            "amount": 100, "currency": "eur", "confirm": "true", "payment_method_types[0]": "card",
-            "payment_method": shop.purchase().payment_method, "metadata[shop]": "other",
-            "metadata[order_id]": challenged.id})
+        shop.stripe.post(
+            "/v1/payment_intents",
+            {
+                "amount": 100,
+                "currency": "eur",
+                "confirm": "true",
+                "payment_method_types[0]": "card",
+                "payment_method": shop.purchase().payment_method,
+                "metadata[shop]": "other",
+                "metadata[order_id]": challenged.id,
+            },
+        )
     shop.platform.run("audit", "--wait", 60)
 
     calls = list(shop.proxy.calls)
     assert {call.operation for call in calls} == {
-        "read_payment_method", "create", "read", "confirm", "capture", "cancel", "list", "refund", "list_refunds",
-        "list_disputes"}
+        "read_payment_method",
+        "create",
+        "read",
+        "confirm",
+        "capture",
+        "cancel",
+        "list",
+        "refund",
+        "list_refunds",
+        "list_disputes",
+    }
     assert any("starting_after" in call.target and "expand" in call.target for call in calls)
     with stripe_mock() as mock:
         for call in calls:

@@ -1,4 +1,5 @@
 """Random purchases through the whole platform against seahaven, with faults between them."""
+
 import collections
 import concurrent.futures
 import os
@@ -54,8 +55,13 @@ class Sequence:
         self.cancel_delay_seconds = choices.uniform(0, 0.5)
         self.faults, self.attempts = [], collections.Counter()
         self.is_canceled = False
-        card = (CHALLENGED if self.kind in CHALLENGES else
-                choices.choice(DECLINED_CARDS) if self.kind == "decline" else APPROVED)
+        card = (
+            CHALLENGED
+            if self.kind in CHALLENGES
+            else choices.choice(DECLINED_CARDS)
+            if self.kind == "decline"
+            else APPROVED
+        )
         self.book, quantity = (f"bk_last_{number}", 1) if self.kind == "out_of_stock" else (BOOK, choices.randint(1, 4))
         self.purchase = shop.purchase(card, self.book, quantity, review=self.kind in REVIEWS)
 
@@ -68,7 +74,7 @@ class Sequence:
         choices = random.Random(f"{self.name}/{call.operation}/{self.attempts[call.operation]}")
         if len(self.faults) == FAULTS_PER_SEQUENCE_MAX or choices.random() >= self.fault_share:
             return None
-        fault, = choices.choices(list(FAULT_WEIGHTS), FAULT_WEIGHTS.values())
+        (fault,) = choices.choices(list(FAULT_WEIGHTS), FAULT_WEIGHTS.values())
         self.faults.append((call.operation, fault))
         return fault
 
@@ -97,15 +103,21 @@ class Sequence:
             elif self.kind == "dashboard_cancels_challenge":
                 self.cancel_at_stripe()
             elif self.kind == "confirm_another_card":  # Possible with the client secret (docs/protocol.md A3).
-                self.shop.stripe.post(purchase.intent_path + "/confirm",
-                                      {"payment_method": self.shop.stripe.payment_method(APPROVED)}, check=False)
+                self.shop.stripe.post(
+                    purchase.intent_path + "/confirm",
+                    {"payment_method": self.shop.stripe.payment_method(APPROVED)},
+                    check=False,
+                )
         elif self.kind in REVIEWS and purchase.wait_until("in_review")["status"] == "in_review":
             if self.kind == "dashboard_cancels_hold":
                 self.cancel_at_stripe()
             elif self.kind == "out_of_stock":
                 self.shop.sell_last_copy(self.book)
-            response = (purchase.cancel() if self.kind == "cancel_review" else
-                        purchase.operate("decline" if self.kind == "decline_review" else "approve"))
+            response = (
+                purchase.cancel()
+                if self.kind == "cancel_review"
+                else purchase.operate("decline" if self.kind == "decline_review" else "approve")
+            )
             assert response.status < 300, response.text
         # A refused capture stops the order until an operator aborts it (docs/protocol.md E6, E7).
         if self.kind in LOST_HOLDS and purchase.wait_until("needs_attention")["status"] == "needs_attention":
@@ -117,8 +129,9 @@ class Sequence:
         where = f"sequence {self.name} ({self.kind}, {self.faults}): {order}"
         # Only a fault before the hold exists may end an order as rejected (docs/protocol.md A2).
         may_be_rejected = any(operation not in ("capture", "cancel") for operation, _ in self.faults)
-        assert (EXPECTED[self.kind] in (None, order["status"]) or
-                (may_be_rejected and order["status"] == "rejected")), where
+        assert EXPECTED[self.kind] in (None, order["status"]) or (may_be_rejected and order["status"] == "rejected"), (
+            where
+        )
         if order["status"] == "completed":  # Nothing is shipped, so every cancellation must succeed (B7).
             assert self.is_canceled == (self.kind in ("cancel_at_once", "cancel_paid")), where
             assert order["fulfilment"]["status"] == ("canceled" if self.is_canceled else "unshipped"), where
@@ -126,9 +139,13 @@ class Sequence:
 
 def differences(shop):
     """Compares the shop's orders and payment rows with the double's intents and refunds, without `audit`."""
-    rows = [line.split("|") for line in shop.sql(
-        "SELECT order_id, orders.state, lower(orders.currency), total_minor, participant.state, intent_id, fulfilment"
-        " FROM orders.orders LEFT JOIN payment.participant USING (order_id)").splitlines()]
+    rows = [
+        line.split("|")
+        for line in shop.sql(
+            "SELECT order_id, orders.state, lower(orders.currency), total_minor, participant.state, intent_id, fulfilment"
+            " FROM orders.orders LEFT JOIN payment.participant USING (order_id)"
+        ).splitlines()
+    ]
     intents = {intent["id"]: intent for intent in shop.stripe.all_of("payment_intents")}
     refunded = collections.Counter()
     for refund in shop.stripe.all_of("refunds"):
@@ -137,13 +154,22 @@ def differences(shop):
     for order, state, currency, total, payment_state, intent_id, fulfilment in rows:
         intent = intents.pop(intent_id) if intent_id else {"status": "canceled", "amount_received": 0}
         if state == "completed":
-            matches = (payment_state, intent["status"], intent["amount_received"], intent.get("currency"),
-                       intent.get("metadata", {}).get("order_id")) == ("committed", "succeeded", int(total), currency, order)
+            matches = (
+                payment_state,
+                intent["status"],
+                intent["amount_received"],
+                intent.get("currency"),
+                intent.get("metadata", {}).get("order_id"),
+            ) == ("committed", "succeeded", int(total), currency, order)
         else:
-            matches = (payment_state in ("", "aborted", "capture_declined") and
-                       (intent["status"], intent["amount_received"]) == ("canceled", 0))
+            matches = payment_state in ("", "aborted", "capture_declined") and (
+                intent["status"],
+                intent["amount_received"],
+            ) == ("canceled", 0)
         if not matches or refunded[intent_id] != (int(total) if fulfilment == "canceled" else 0):
-            found.append((order, state, payment_state, intent["status"], intent["amount_received"], refunded[intent_id]))
+            found.append(
+                (order, state, payment_state, intent["status"], intent["amount_received"], refunded[intent_id])
+            )
     # The shop never received the id of these intents, so they must be unconfirmed (docs/protocol.md A1).
     return found + [intent for intent in intents.values() if intent["status"] != "requires_confirmation"]
 
@@ -154,9 +180,11 @@ def test_random_sequences_end_with_equal_ledgers_and_no_open_hold(pytestconfig):
         shop.add_books([(sequence.book, 1290, "EUR", 1) for sequence in sequences if sequence.book != BOOK])
         by_method = {sequence.purchase.payment_method: sequence for sequence in sequences}
         shop.proxy.choose_fault = lambda call: (
-            by_method[call.payment_method].choose_fault(call) if call.payment_method in by_method else None)
+            by_method[call.payment_method].choose_fault(call) if call.payment_method in by_method else None
+        )
         shop.proxy.after_execution = lambda call, body: (
-            call.payment_method in by_method and by_method[call.payment_method].after_execution(call, body))
+            call.payment_method in by_method and by_method[call.payment_method].after_execution(call, body)
+        )
         with concurrent.futures.ThreadPoolExecutor(CONCURRENT_BUYERS) as buyers:
             list(buyers.map(Sequence.play, sequences))
         outcomes = collections.Counter()
@@ -172,8 +200,11 @@ def test_random_sequences_end_with_equal_ledgers_and_no_open_hold(pytestconfig):
         shop.platform.run("audit", "--wait", 60)
 
         injected = collections.Counter(fault for sequence in sequences for _, fault in sequence.faults)
-        print(f"{len(shop.proxy.calls)} calls, {injected.total()} faults: {dict(injected)}",
-              *(f"{count:4} {outcome}" for outcome, count in sorted(outcomes.items(), key=str)), sep="\n")
+        print(
+            f"{len(shop.proxy.calls)} calls, {injected.total()} faults: {dict(injected)}",
+            *(f"{count:4} {outcome}" for outcome, count in sorted(outcomes.items(), key=str)),
+            sep="\n",
+        )
         assert SEQUENCES < 300 or set(injected) == set(FAULTS)
         # The injected errors quote the request's headers, as Stripe's messages can.
         assert not any(secret in shop.logs() for secret in ("sk_test_", "whsec_", "_secret_"))

@@ -1,4 +1,5 @@
 """Checks the shop settings, the legal pages and the way of Stripe's options through `up` and Compose."""
+
 import json
 import os
 import pathlib
@@ -46,10 +47,16 @@ def live_options(folder, public_url="https://quill.example"):
     for name, secret in [("secret.key", SECRET_KEY), ("webhook.secret", WEBHOOK_SECRET)]:
         (folder / name).touch(0o600)
         (folder / name).write_text(secret + "\n")
-    return ["--payment-provider=stripe", "--stripe-publishable-key=pk_live_" + "p" * 24,
-            "--shop-name=Quill", "--smtp-url=smtp://127.0.0.1:9", f"--public-url={public_url}",
-            "--stripe-api-url=http://127.0.0.1:9", f"--stripe-secret-key-file={folder}/secret.key",
-            f"--stripe-webhook-secret-file={folder}/webhook.secret"]
+    return [
+        "--payment-provider=stripe",
+        "--stripe-publishable-key=pk_live_" + "p" * 24,
+        "--shop-name=Quill",
+        "--smtp-url=smtp://127.0.0.1:9",
+        f"--public-url={public_url}",
+        "--stripe-api-url=http://127.0.0.1:9",
+        f"--stripe-secret-key-file={folder}/secret.key",
+        f"--stripe-webhook-secret-file={folder}/webhook.secret",
+    ]
 
 
 def make_own(folder):
@@ -71,8 +78,9 @@ def test_copy_of_the_example_is_valid_but_not_for_live_mode(folder):
 
 def test_live_mode_on_the_example_fails_before_anything_starts(platform, folder):
     for settings in ([], ["--shop-settings", folder / "shop.toml"]):
-        result = attempt("up", "--detach", "--state", platform.state, "--http", platform.port, *live_options(folder),
-                         *settings)
+        result = attempt(
+            "up", "--detach", "--state", platform.state, "--http", platform.port, *live_options(folder), *settings
+        )
         assert result.returncode != 0
         assert "live mode takes real money" in result.stdout + result.stderr
         assert not (platform.state / "postgres").exists()
@@ -144,9 +152,22 @@ def test_trial_shop_that_goes_live_sells_only_its_own_books(platform, folder, su
         peers = [f"--{name}=127.0.0.1:9" for name in ("verification", "fraud", "suggestions", "payment", "executor")]
         # The port is in use, so this orchestrator exits where it would begin to serve.
         result = subprocess.run(
-            [ROOT / "build/release/bin/orchestrator", *live_options(folder)[:5], settings, "--database", role,
-             "--key-file", platform.state / "platform.key", f"--listen=127.0.0.1:{platform.port}",
-             "--metrics-listen=127.0.0.1:0", *peers], capture_output=True, text=True, timeout=120)
+            [
+                ROOT / "build/release/bin/orchestrator",
+                *live_options(folder)[:5],
+                settings,
+                "--database",
+                role,
+                "--key-file",
+                platform.state / "platform.key",
+                f"--listen=127.0.0.1:{platform.port}",
+                "--metrics-listen=127.0.0.1:0",
+                *peers,
+            ],
+            capture_output=True,
+            text=True,
+            timeout=120,
+        )
         assert "sample books: removed 340" in result.stdout + result.stderr
     assert re.findall(r"^(?:bk|own)_\d+", platform.run("export"), re.MULTILINE) == ["own_1"]
 

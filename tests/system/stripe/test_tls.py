@@ -1,4 +1,5 @@
 """The TLS connection to Stripe, which a proxy on loopback intercepts."""
+
 import socketserver
 import ssl
 import subprocess
@@ -9,8 +10,23 @@ from stripe_shop import TIMEOUT_SECONDS, stripe_options
 
 
 def test_https_proxy_is_used_and_an_untrusted_certificate_never_gets_the_key(platform, tmp_path, monkeypatch):
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=api.stripe.invalid",
-                    "-keyout", tmp_path / "key", "-out", tmp_path / "certificate"], check=True)
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            "/CN=api.stripe.invalid",
+            "-keyout",
+            tmp_path / "key",
+            "-out",
+            tmp_path / "certificate",
+        ],
+        check=True,
+    )
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(tmp_path / "certificate", tmp_path / "key")
     tunnels, decrypted = [], []
@@ -30,10 +46,19 @@ def test_https_proxy_is_used_and_an_untrusted_certificate_never_gets_the_key(pla
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         monkeypatch.setenv("https_proxy", f"http://127.0.0.1:{proxy.server_address[1]}")
         monkeypatch.setenv("no_proxy", "localhost,127.0.0.1")
-        platform.run("up", "--detach", "--http", platform.port,
-                     *stripe_options(platform, "https://api.stripe.invalid"), check=False)
-        wait_for(lambda: "cannot reach Stripe: SSL peer certificate" in platform.run("status", check=False),
-                 "the report", TIMEOUT_SECONDS)
+        platform.run(
+            "up",
+            "--detach",
+            "--http",
+            platform.port,
+            *stripe_options(platform, "https://api.stripe.invalid"),
+            check=False,
+        )
+        wait_for(
+            lambda: "cannot reach Stripe: SSL peer certificate" in platform.run("status", check=False),
+            "the report",
+            TIMEOUT_SECONDS,
+        )
         proxy.shutdown()
     assert any(line.startswith(b"CONNECT api.stripe.invalid:443 ") for line in tunnels)
     assert not any(decrypted)

@@ -1,4 +1,5 @@
 """Use limits and the guess limit of vouchers, over HTTP and with two orchestrators."""
+
 import collections
 import concurrent.futures
 import pathlib
@@ -82,6 +83,7 @@ def checkout_at_once(shop, requests):
     def send(number):
         start.wait()
         return checkout_with_retries(types.SimpleNamespace(port=shop.port + number % 2), *requests[number])
+
     with concurrent.futures.ThreadPoolExecutor(len(requests)) as threads:
         return list(threads.map(send, range(len(requests))))
 
@@ -91,8 +93,11 @@ def test_1000_concurrent_checkouts_take_exactly_100_uses(shop):
     responses = checkout_at_once(shop, [(order_with(voucher["code"]), str(uuid.uuid4())) for _ in range(1000)])
 
     assert collections.Counter(map(outcome, responses)) == {202: 100, "voucher_used_up": 900}
-    holders = sql(shop, f"SELECT order_id FROM orders.orders WHERE voucher_code = '{voucher['code']}' "
-                        "AND state NOT IN ('rejected', 'failed', 'canceled')").split()
+    holders = sql(
+        shop,
+        f"SELECT order_id FROM orders.orders WHERE voucher_code = '{voucher['code']}' "
+        "AND state NOT IN ('rejected', 'failed', 'canceled')",
+    ).split()
     assert sorted(holders) == sorted(response.json["id"] for response in responses if response.status == 202)
     assert admin(shop, "GET", f"/vouchers/{voucher['id']}").json["uses"] == 100
 
@@ -106,8 +111,14 @@ def test_second_buyer_of_a_single_use_voucher_is_rejected_before_any_authorisati
     assert collections.Counter(map(outcome, responses)) == {202: 1, "voucher_used_up": 1}
     accepted = next(response for response in responses if response.status == 202)
     assert finished_order(shop, accepted)["totals"]["discount"]["minor"] == 200
-    assert sql(shop, "SELECT order_id FROM payment.participant JOIN orders.orders USING (order_id) "
-                     f"WHERE voucher_code = '{code}'") == accepted.json["id"]
+    assert (
+        sql(
+            shop,
+            "SELECT order_id FROM payment.participant JOIN orders.orders USING (order_id) "
+            f"WHERE voucher_code = '{code}'",
+        )
+        == accepted.json["id"]
+    )
 
 
 def test_repeated_request_is_not_rejected_for_the_use_of_its_own_order(shop):
@@ -125,11 +136,18 @@ def test_rejected_and_canceled_orders_free_their_use(shop):
     waiting = pay_with(shop, code, "pm_card_threeDSecure2Required_voucher")
     assert waiting.json["status"] == "awaiting_payment"
     assert outcome(checkout(shop, order_with(code))) == outcome(quote(shop, code)) == "voucher_used_up"
-    view = wait_for(lambda: (found := admin(shop, "GET", f"/orders/{waiting.json['id']}").json["operator"])
-                    ["payment_intent"] and found, "the payment intent")
+    view = wait_for(
+        lambda: (
+            (found := admin(shop, "GET", f"/orders/{waiting.json['id']}").json["operator"])["payment_intent"] and found
+        ),
+        "the payment intent",
+    )
     assert (view["payment_provider"], view["review"], bool(view["pay_until"])) == ("sandbox", None, True)
 
-    assert request(shop, "POST", f"/v1/orders/{waiting.json['id']}/cancel", token=waiting.json["customer_token"]).status < 300
+    assert (
+        request(shop, "POST", f"/v1/orders/{waiting.json['id']}/cancel", token=waiting.json["customer_token"]).status
+        < 300
+    )
     assert finished_order(shop, checkout(shop, order_with(code)))["status"] == "completed"
 
 
@@ -159,6 +177,7 @@ def test_audit_log_and_service_logs_do_not_contain_the_code(shop):
     def actions():
         entries = admin(shop, "GET", "/audit-log").json["items"]
         return [entry["action"] for entry in entries if entry["target"] == str(voucher["id"])]
+
     wait_for(lambda: actions() == ["voucher.delete", "voucher.add"], "the audit entries")
     logs = [path.read_text() for path in (shop.state / "logs").glob("*.log")]
     assert voucher["code"] not in admin(shop, "GET", "/audit-log").text + "".join(logs)

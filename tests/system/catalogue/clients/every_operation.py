@@ -3,6 +3,7 @@
 Arguments: URL OPERATOR_TOKEN FRAUD_MODEL STRIPE_SHOP_URL STRIPE_WEBHOOK_SECRET. The first shop uses the sandbox and
 has fault injection enabled.
 """
+
 import base64
 import datetime
 import hmac
@@ -20,7 +21,8 @@ BOOK = "bk_client"
 PRICE = api.Money(currency="EUR", minor=2500)
 EXCESS_CAPTURE_CARD = "4000009913000009"
 PNG = base64.b64decode(  # 64 by 64 black pixels
-    "iVBORw0KGgoAAAANSUhEUgAAAEAAAABAAQAAAACCEkxzAAAAD0lEQVR4nGNgGAWjgHwAAAJAAAFZNqEDAAAAAElFTkSuQmCC")
+    "iVBORw0KGgoAAAANSUhEUgAAAEAAAABAAQAAAACCEkxzAAAAD0lEQVR4nGNgGAWjgHwAAAJAAAFZNqEDAAAAAElFTkSuQmCC"
+)
 
 succeeded = set()
 
@@ -51,6 +53,7 @@ class Client:
                 assert_decoded(data if isinstance(data, dict) else data.to_dict(), json.loads(response.raw_data), name)
             succeeded.add(name)
             return data
+
         return call
 
     def _attempt(self, name, arguments, options):
@@ -85,19 +88,28 @@ class Order:
     def __init__(self, status="completed", copies=2, domain="example.org", card=None, method=None):
         self.key = new_key()
         self.email = f"{self.key[:8]}@{domain}"
-        quote = visitor.create_quote(api.QuoteRequest(
-            items=[api.QuoteItem(book_id=BOOK, quantity=copies)], shipping_class=api.ShippingClass.STANDARD,
-            shipping_address=api.QuoteAddress(country="EE", postal_code="50090")))
+        quote = visitor.create_quote(
+            api.QuoteRequest(
+                items=[api.QuoteItem(book_id=BOOK, quantity=copies)],
+                shipping_class=api.ShippingClass.STANDARD,
+                shipping_address=api.QuoteAddress(country="EE", postal_code="50090"),
+            )
+        )
         request = api.CheckoutRequest(
-            items=[api.CheckoutRequestItemsInner(book_id=BOOK, quantity=copies)], shipping_class=quote.shipping_class,
+            items=[api.CheckoutRequestItemsInner(book_id=BOOK, quantity=copies)],
+            shipping_class=quote.shipping_class,
             customer=api.CheckoutRequestCustomer(name="Ada Reader", email=self.email),
-            billing_address=api.Address(line1=f"Street {self.key[:8]}", city="Tartu", postal_code="50090", country="EE"),
-            expected_total=api.CheckoutRequestExpectedTotal(currency="EUR", minor=quote.totals.grand.minor))
+            billing_address=api.Address(
+                line1=f"Street {self.key[:8]}", city="Tartu", postal_code="50090", country="EE"
+            ),
+            expected_total=api.CheckoutRequestExpectedTotal(currency="EUR", minor=quote.totals.grand.minor),
+        )
         if method:
             request.payment = api.PaymentMethodChoice(method=method)
         else:
-            request.card = api.CheckoutRequestCard(number=card or random_card(), cvc="012", expiry_month=12,
-                                                   expiry_year=datetime.date.today().year + 2)
+            request.card = api.CheckoutRequestCard(
+                number=card or random_card(), cvc="012", expiry_month=12, expiry_year=datetime.date.today().year + 2
+            )
         network = {"X-Forwarded-For": f"2001:db8:{self.key[:4]}:{self.key[4:8]}::1"}  # Fraud detection counts by it.
         placed = visitor.create_checkout(self.key, request, _headers=network)
         self.id, self.token = placed.id, placed.customer_token
@@ -169,13 +181,22 @@ def vouchers():
 def purchase():
     order = Order("awaiting_payment", method="pm_card_threeDSecure2Required")
     passed = api.PaymentCheckRequest(sandbox_challenge="passed")
-    wait_for(lambda: order.buyer.check_order_payment(order.id, payment_check_request=passed).status == "authorised",
-             "the challenge", TIMEOUT_SECONDS)
+    wait_for(
+        lambda: order.buyer.check_order_payment(order.id, payment_check_request=passed).status == "authorised",
+        "the challenge",
+        TIMEOUT_SECONDS,
+    )
     order.wait_for("completed")
     streamed = api.Order.from_json(order.buyer.first_event("stream_order_events", order.id))
-    views = [streamed, order.buyer.get_checkout(order.key), order.buyer.list_my_orders().items[0],
-             admin.get_admin_order(order.id), admin.list_orders(fulfilment=streamed.fulfilment.status).items[0],
-             admin.export_customer(api.CustomerExportRequest(email=order.email)).items[0], order]
+    views = [
+        streamed,
+        order.buyer.get_checkout(order.key),
+        order.buyer.list_my_orders().items[0],
+        admin.get_admin_order(order.id),
+        admin.list_orders(fulfilment=streamed.fulfilment.status).items[0],
+        admin.export_customer(api.CustomerExportRequest(email=order.email)).items[0],
+        order,
+    ]
     assert {(view.id, view.fulfilment.status) for view in views} == {(order.id, "unshipped")}
     receipt = admin.get_admin_receipt(order.id)
     assert order.buyer.get_buyer_receipt(order.id) == receipt
@@ -208,14 +229,24 @@ def operator_decisions():
 
 def shipping():
     order = Order()
-    address = api.ShippingAddress(name="Mary Somerville", line1="Pikk 1", city="Tartu", postal_code="50090", country="EE")
+    address = api.ShippingAddress(
+        name="Mary Somerville", line1="Pikk 1", city="Tartu", postal_code="50090", country="EE"
+    )
     admin.correct_recipient(order.id, api.RecipientRequest(version=order.version, shipping_address=address))
     assert order.id in [listed.id for listed in admin.list_orders_to_pack().items]
     assert "Generated Clients" in admin.get_pick_list() and address.name in admin.get_packing_slips()
-    shipment = admin.create_shipment(order.id, new_key(), api.ShipmentRequest(
-        version=order.version, carrier="DHL", lines=[api.ShipmentRequestLinesInner(book_id=BOOK, quantity=1)]))
-    admin.correct_tracking(order.id, shipment.id, api.TrackingRequest(
-        version=shipment.fulfilment.version, carrier="DHL", tracking_number="0042"))
+    shipment = admin.create_shipment(
+        order.id,
+        new_key(),
+        api.ShipmentRequest(
+            version=order.version, carrier="DHL", lines=[api.ShipmentRequestLinesInner(book_id=BOOK, quantity=1)]
+        ),
+    )
+    admin.correct_tracking(
+        order.id,
+        shipment.id,
+        api.TrackingRequest(version=shipment.fulfilment.version, carrier="DHL", tracking_number="0042"),
+    )
     assert order.buyer.get_buyer_fulfilment(order.id).shipments[0].tracking_number == "0042"
     order.buyer.declare_withdrawal(order.id, withdrawal_request=api.WithdrawalRequest(note="Ordered twice"))
     assert order.id in [task.id for task in admin.get_tasks().items]
@@ -251,12 +282,14 @@ def refunds():
 
 
 def messages():
-    endpoint = admin.add_webhook_endpoint(api.WebhookEndpointInput(
-        url=f"{URL}/no-receiver", types=[api.ChangeType("order.completed")]))
+    endpoint = admin.add_webhook_endpoint(
+        api.WebhookEndpointInput(url=f"{URL}/no-receiver", types=[api.ChangeType("order.completed")])
+    )
     assert admin.list_webhook_endpoints().items[0].id == endpoint.id
     order = Order()
-    message = wait_for(lambda: admin.list_messages(channel="webhook", order_id=order.id).items, "the webhook",
-                       TIMEOUT_SECONDS)[0]
+    message = wait_for(
+        lambda: admin.list_messages(channel="webhook", order_id=order.id).items, "the webhook", TIMEOUT_SECONDS
+    )[0]
     assert api.Change.from_json(admin.get_message(message.id).body).data.order_id == order.id
     admin.retry_message(message.id)
     admin.retry_failed_messages()
@@ -287,8 +320,9 @@ def operations():
     assert "read" in admin.get_session().scopes
     admin.delete_session()
     assert admin.list_breakers().items and admin.get_failure_policy().policy.calls
-    admin.set_breaker_mode("suggestions", "browse", api.BreakerMode.OBSERVING,
-                           operator_action=api.OperatorAction(reason="A test"))
+    admin.set_breaker_mode(
+        "suggestions", "browse", api.BreakerMode.OBSERVING, operator_action=api.OperatorAction(reason="A test")
+    )
     assert admin.get_cluster().members and admin.list_audit_log().items
     admin.list_leader_changes()
     assert "at" in json.loads(admin.first_event("stream_platform_status"))
@@ -301,7 +335,20 @@ def stripe_event():
     Client(api.OrdersApi, url=STRIPE_SHOP_URL).receive_stripe_event(f"t={now},v1={signature}", event)
 
 
-for scenario in (monitoring, fraud_models, catalogue, browsing, vouchers, purchase, operator_decisions, shipping,
-                 refunds, messages, fraud, operations, stripe_event):
+for scenario in (
+    monitoring,
+    fraud_models,
+    catalogue,
+    browsing,
+    vouchers,
+    purchase,
+    operator_decisions,
+    shipping,
+    refunds,
+    messages,
+    fraud,
+    operations,
+    stripe_event,
+):
     scenario()
 print(json.dumps(sorted(succeeded)))

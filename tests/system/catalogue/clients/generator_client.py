@@ -1,4 +1,5 @@
 """Orders a book with OpenAPI Generator's Python client. Arguments: URL OPERATOR_TOKEN ORDER_JSON."""
+
 import json
 import sys
 import uuid

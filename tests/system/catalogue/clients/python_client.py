@@ -1,4 +1,5 @@
 """Orders a book with a client from openapi-python-client. Arguments: URL OPERATOR_TOKEN ORDER_JSON."""
+
 import json
 import sys
 import uuid

@@ -15,7 +15,7 @@ for file in tools/*.requirements.txt tests/system/*.requirements.txt tests/syste
   grep -qF -- "$(basename -- "$file")" "${sources[@]}" || fail "nothing uses $file"
 done
 
-installers=$(grep -lE '\bpip\b.*\binstall\b' "${sources[@]}") || fail "found no script that runs pip"
+installers=$(grep -lE '\bpip\b.*\binstall\b|"pip",' "${sources[@]}") || fail "found no script that runs pip"
 for installer in $installers; do
   grep -q -- --require-hashes "$installer" || fail "$installer runs pip without --require-hashes"
 done

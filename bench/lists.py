@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the time of book lists in a large catalogue with that in a small one, and of a purchase with and without indexing.
+"""Compares the time of book lists in a large and a small catalogue, and of a purchase with and without indexing.
 
 Runs two temporary platforms with generated books, and sends each request to both in turn. A filter's values change with
 each request, so that most counts are not cached.

@@ -90,7 +90,7 @@ class OnnxRuntime:
             path + ".part",
             input_names=names,
             output_names=["last_hidden_state"],
-            dynamic_axes={name: dynamic for name in names + ["last_hidden_state"]},
+            dynamic_axes=dict.fromkeys(names + ["last_hidden_state"], dynamic),
             opset_version=17,
             dynamo=False,
         )

@@ -126,7 +126,7 @@ def check(result):
     from tokenizers.pre_tokenizers import BertPreTokenizer
 
     def normaliser(**on):
-        off = dict(clean_text=False, handle_chinese_chars=False, strip_accents=False, lowercase=False)
+        off = {"clean_text": False, "handle_chinese_chars": False, "strip_accents": False, "lowercase": False}
         return BertNormalizer(**(off | on)).normalize_str
 
     clean, strip = normaliser(clean_text=True), normaliser(strip_accents=True)

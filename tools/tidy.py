@@ -3,8 +3,8 @@
 Runs clang-tidy on the translation units of a unity build: all of them, or one for each FILE.
 Exits with 1 if there is any finding.
 
-Parsing the libraries' headers takes most of the time, so a target's sources are checked together. They are concatenated,
-because the static analyzer and some checks ignore included files.
+Parsing the libraries' headers takes most of the time, so a target's sources are checked together. They are
+concatenated, because the static analyzer and some checks ignore included files.
 """
 
 import bisect

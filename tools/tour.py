@@ -115,7 +115,7 @@ def clocks(shop):
     print(f"clock: [{', '.join(hosts)}]")
     for event in events:
         if event["event"] in ("received", "billing checked", "scored", "send Tokenise", "send Seal reply"):
-            print(f"{str([event['clock'].get(host, 0) for host in hosts]):16}{event['host']:16}{event['event']}")
+            print(f"{[event['clock'].get(host, 0) for host in hosts]!s:16}{event['host']:16}{event['event']}")
     print("-- all checkers have cleared the order")
 
 

@@ -12,6 +12,7 @@ import subprocess
 import time
 import urllib.error
 import urllib.request
+from typing import ClassVar
 
 from conftest import ROOT, Platform, bookstore_command
 
@@ -390,7 +391,7 @@ class ManualShop(Shop):
     """Services that the test starts one by one, on an external database. Suggestions is optional and never runs."""
 
     PORT, METRICS_PORT = 17201, 18201
-    SERVICES = {
+    SERVICES: ClassVar = {
         "verification": "transaction_verification",
         "fraud": "fraud_detection",
         "inventory": "inventory",

@@ -6,6 +6,7 @@ import socket
 import subprocess
 
 import pytest
+
 from conftest import ROOT
 from recovery_shop import http, wait_for
 

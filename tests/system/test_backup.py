@@ -7,6 +7,7 @@ import subprocess
 import time
 
 import pytest
+
 from conftest import run_bookstore
 from recovery_shop import SupervisedShop, copy, sql, wait_for
 from repository_shop import RepositoryShop, Sales, verify_loss

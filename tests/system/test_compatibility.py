@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 import pytest
+
 from conftest import ROOT
 from fulfilment.fulfilment_client import TIMEOUT_SECONDS, Order, buy, call, expect
 from record_release import PINNED, RELEASES, wait_for_state

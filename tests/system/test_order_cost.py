@@ -16,7 +16,7 @@ import pytest
 from conftest import ROOT
 
 sys.path.append(str(ROOT / "bench"))
-import history  # noqa: E402
+import history
 
 # The limits per order at 10 orders per second. docs/performance.md has the measured values.
 # Commits and RPCs have the wider margins, because the speed of the host changes the size of batches.
@@ -229,5 +229,6 @@ def test_start_sweepers_and_retention_read_few_rows(old_shop, monkeypatch):
               > now() - interval '29 days 1 hour'
             AND (SELECT created_at FROM orders.change WHERE position IS NOT NULL ORDER BY position LIMIT 1)
               > now() - interval '29 days 1 hour'
-            AND (SELECT created_at FROM orders.message ORDER BY message_id LIMIT 1) > now() - interval '29 days 1 hour'""",
+            AND (SELECT created_at FROM orders.message ORDER BY message_id LIMIT 1)
+                > now() - interval '29 days 1 hour'""",
         )

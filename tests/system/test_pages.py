@@ -1,6 +1,7 @@
 """Runs the browser tests in tests/pages against a new platform."""
 
 import pytest
+
 from browser_tests import PAGES, needs_playwright, run_browser_tests
 from conftest import temporary_platform
 

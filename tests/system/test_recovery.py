@@ -13,6 +13,7 @@ import time
 import types
 
 import pytest
+
 from fulfilment.fulfilment_client import Order, expect
 from recovery_shop import (
     CATALOGUE,

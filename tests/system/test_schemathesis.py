@@ -7,6 +7,7 @@ import urllib.request
 import uuid
 
 import pytest
+
 from conftest import ROOT, pinned_packages
 
 HERE = ROOT / "tests" / "system"

@@ -14,6 +14,7 @@ import tempfile
 import time
 
 import pytest
+
 from conftest import ROOT
 from deploy import debian_root
 from postgres.servers import free_port
@@ -21,8 +22,13 @@ from test_readme import readme_order_command
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="creating a root file system needs root")
 
-HOST_SETTINGS = re.compile(r".*_proxy|.*_CA_BUNDLE|SSL_CERT_.*|NODE_EXTRA_CA_CERTS|npm_config_.*|HF_ENDPOINT", re.I)
-ENTER = 'for folder in dev sys; do mount --rbind /$folder "$0/$folder"; done; mount -t proc proc "$0/proc"; exec chroot "$@"'
+HOST_SETTINGS = re.compile(
+    r".*_proxy|.*_CA_BUNDLE|SSL_CERT_.*|NODE_EXTRA_CA_CERTS|npm_config_.*|HF_ENDPOINT", re.IGNORECASE
+)
+ENTER = (
+    'for folder in dev sys; do mount --rbind /$folder "$0/$folder"; done; '
+    'mount -t proc proc "$0/proc"; exec chroot "$@"'
+)
 
 
 class System:
@@ -80,7 +86,7 @@ class System:
         return output
 
     def fails_with(self, reason, *namespaces):
-        (message,) = re.findall("^bookstore: .*", self.run("./bookstore up", *namespaces, status=1), re.M)
+        (message,) = re.findall("^bookstore: .*", self.run("./bookstore up", *namespaces, status=1), re.MULTILINE)
         assert reason in message
 
     def sell_a_book(self):
@@ -143,7 +149,7 @@ def test_installation_failures(plain_linux):
         assert process.poll() is None, process.stdout.read()
         time.sleep(0.05)
     os.killpg(process.pid, signal.SIGINT)
-    assert re.findall("^bookstore: (\\w+)", process.communicate()[0], re.M) == ["interrupted"]
+    assert re.findall("^bookstore: (\\w+)", process.communicate()[0], re.MULTILINE) == ["interrupted"]
 
     system.run("./bookstore test script_help")
     assert "download" not in system.run("./bookstore test script_help", "--net")

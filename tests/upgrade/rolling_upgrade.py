@@ -44,7 +44,7 @@ class Platform:
         for name in os.listdir(binaries):
             shutil.copy2(pathlib.Path(binaries, name), self.bin / name)
         self.files = {"this": pathlib.Path(binaries, "order_executor"), "next": pathlib.Path(ahead)}
-        self.versions = {number: "this" for number in (1, 2, 3)}
+        self.versions = dict.fromkeys((1, 2, 3), "this")
         self.options = options
         self.state = self.folder / "state"
 
@@ -173,7 +173,9 @@ def wait_for(condition, error):
 
 
 def upgrade(platform):
-    phase = lambda text: print(text, flush=True)
+    def phase(text):
+        return print(text, flush=True)
+
     old = platform.format()
     phase(f"all members run the current version: format {old}")
     platform.kill_leader()

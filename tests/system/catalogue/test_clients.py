@@ -11,6 +11,7 @@ import urllib.request
 import uuid
 
 import pytest
+
 from conftest import ROOT, pinned_packages
 from fulfilment.fulfilment_client import running_shop
 from ranking.test_fraud_api import import_model

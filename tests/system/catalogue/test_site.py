@@ -7,12 +7,13 @@ import sys
 from xml.etree import ElementTree
 
 import pytest
+
 from browser_tests import needs_playwright, run_browser_tests
 from conftest import ROOT, bookstore_command, temporary_platform
 
 sys.path.append(str(ROOT / "tests" / "system" / "security"))
-from nginx_proxy import running_proxy  # noqa: E402
-from shop_client import admin_token, request, sql  # noqa: E402
+from nginx_proxy import running_proxy
+from shop_client import admin_token, request, sql
 
 NAME = 'Quill & "Söhne"'
 PUBLIC_URL = "https://example.com/shop"
@@ -30,7 +31,9 @@ def shop():
 def proxy(shop):
     """nginx with the lines that docs/deployment.md gives for a sub-path."""
     rows = re.findall(
-        r"^\| `(location .*)` \| `(.*)` \|$", (ROOT / "docs" / "deployment.md").read_text().replace("\\|", "|"), re.M
+        r"^\| `(location .*)` \| `(.*)` \|$",
+        (ROOT / "docs" / "deployment.md").read_text().replace("\\|", "|"),
+        re.MULTILINE,
     )
     assert len(rows) == 2
     with running_proxy(shop, dict(rows)) as proxy:
@@ -108,9 +111,9 @@ def test_robots_file_leads_to_every_book_of_a_large_catalogue(shop, tmp_path):
     books = tmp_path / "books.csv"
     books.write_text("id,title,price,currency\n" + "".join(f"many_{n},Title {n},5.00,EUR\n" for n in range(11_000)))
     shop.run("import", books)
-    (index,) = re.findall(r"^Sitemap: (.*)$", request(shop, "GET", "/shop/robots.txt").text, re.M)
+    (index,) = re.findall(r"^Sitemap: (.*)$", request(shop, "GET", "/shop/robots.txt").text, re.MULTILINE)
     sitemaps = [locations(shop, url) for url in locations(shop, index)]
     assert max(map(len, sitemaps)) == 5000
     expected = [f"{PUBLIC_URL}/books/{book_id}" for book_id in sql(shop, "SELECT book_id FROM catalogue.book").split()]
     expected += [f"{PUBLIC_URL}/legal/{page}" for page in ("imprint", "terms", "privacy", "returns")]
-    assert sorted(sum(sitemaps, [])) == sorted([f"{PUBLIC_URL}/", *expected])
+    assert sorted(url for sitemap in sitemaps for url in sitemap) == sorted([f"{PUBLIC_URL}/", *expected])

@@ -4,6 +4,7 @@ import sys
 import urllib.parse
 
 import pytest
+
 from conftest import ROOT
 
 sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))

@@ -5,6 +5,7 @@ import re
 import tarfile
 
 import pytest
+
 from images import VERSION, podman
 
 SERVICES = [

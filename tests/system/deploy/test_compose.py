@@ -14,9 +14,10 @@ import subprocess
 import threading
 import time
 
+import pytest
+
 import images
 import own_shop
-import pytest
 from conftest import ROOT, pinned_packages
 from images import podman
 

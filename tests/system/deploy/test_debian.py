@@ -12,9 +12,9 @@ import subprocess
 import tempfile
 import time
 
-import debian_root
 import pytest
 
+import debian_root
 from conftest import ROOT
 
 CACHE = ROOT / ".cache" / "debian"

@@ -141,7 +141,7 @@ class ReplicatedShop(ManualShop):
     def wait_for_instances(self, listed, available, members=(1, 2, 3)):
         callers = {
             "orchestrator": ("verification", "fraud", "payment"),
-            **{member: ("inventory", "payment") for member in members},
+            **dict.fromkeys(members, ("inventory", "payment")),
         }
         for caller, services in callers.items():
             for service, (gauge, count) in itertools.product(services, (("", listed), ("_available", available))):

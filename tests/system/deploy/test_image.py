@@ -3,12 +3,14 @@
 import subprocess
 import time
 
-import images
 import pytest
+
+import images
 from images import podman
 
 pytest.register_assert_rewrite("image_checks")
 from image_checks import *  # noqa: E402,F403
+from image_checks import CONFINED  # noqa: E402
 
 pytestmark = pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(images.unavailable_reason()))
 

@@ -4,8 +4,9 @@ import json
 import re
 import subprocess
 
-import images
 import pytest
+
+import images
 from conftest import ROOT
 from images import VERSION
 from recovery_shop import wait_for

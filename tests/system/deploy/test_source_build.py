@@ -3,11 +3,13 @@
 import re
 import subprocess
 
-import images
 import pytest
+
+import images
 
 pytest.register_assert_rewrite("image_checks")
 from image_checks import *  # noqa: E402,F403
+from image_checks import CONFINED, PROGRAMS, export, inspect  # noqa: E402
 
 pytestmark = pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(images.unavailable_reason()))
 

@@ -307,7 +307,8 @@ def test_service_repeats_a_startup_check_that_lost_its_connection(remote, servic
     def check_was_interrupted():
         assert process.poll() is None, remote.log(name)
         remote.sql(
-            f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{name}' AND wait_event_type = 'Lock'"
+            f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{name}' "
+            "AND wait_event_type = 'Lock'"
         )
         return re.search("startup_waiting.*postgresql", remote.log(name))
 

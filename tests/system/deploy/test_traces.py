@@ -17,6 +17,7 @@ import urllib.request
 import uuid
 
 import pytest
+
 import recovery_shop
 from conftest import ROOT, pinned_packages, temporary_platform
 from recovery_shop import wait_for

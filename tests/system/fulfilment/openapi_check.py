@@ -3,6 +3,7 @@
 import re
 
 import jsonschema
+
 from security.shop_client import request
 
 _document = {}  # All shops of a run serve the same one.

@@ -8,12 +8,13 @@ import re
 import subprocess
 
 import pytest
+
 from conftest import ROOT, pinned_packages
 from fulfilment.fulfilment_client import TIMEOUT_SECONDS, add_book, admin, buy, call, expect, place, running_shop
 from fulfilment.mail_server import PASSWORD, Mailpit, free_port, serving
 from security.shop_client import checkout, checkout_body, request, sql, wait_for
 
-OUTAGE_ORDERS = int(os.environ.get("BOOKSTORE_OUTAGE_ORDERS", 10_000))
+OUTAGE_ORDERS = int(os.environ.get("BOOKSTORE_OUTAGE_ORDERS", "10000"))
 COMPLETES_AFTER_TWO_MINUTES = "4000009906000008"
 
 
@@ -23,7 +24,7 @@ class Receiver:
         self.endpoint = expect(201, admin(shop, "POST", "/webhooks", {"url": f"http://127.0.0.1:{self.port}/"}))
 
     def running(self, secret=None):
-        example = re.search(r"```python\n(.*?)```", (ROOT / "docs" / "integrations.md").read_text(), re.S)[1]
+        example = re.search(r"```python\n(.*?)```", (ROOT / "docs" / "integrations.md").read_text(), re.DOTALL)[1]
         python = pinned_packages("fulfilment/standardwebhooks.requirements.txt") / "python"
         return serving(
             self.port,

@@ -6,7 +6,7 @@ import uuid
 from fulfilment.fulfilment_client import place, running_shop
 from fulfilment.random_sequence import Sequence, play_and_compare, rows_of
 
-SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", 5000))
+SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "5000"))
 STATUS_OF_OUTCOME = {"approved": "succeeded", "open": "pending", "declined": "failed"}
 
 

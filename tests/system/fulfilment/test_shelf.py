@@ -11,7 +11,7 @@ import time
 from fulfilment.fulfilment_client import TIMEOUT_SECONDS, Order, admin, buy, call, expect, running_shop
 from security.shop_client import admin_token, request, sql, wait_for
 
-SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", 5000))
+SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "5000"))
 SLICE_SEQUENCES = 100
 CONCURRENT_SEQUENCES = 8
 IMPORT_LOCK = threading.Lock()  # The shop runs one import at a time.

@@ -142,7 +142,7 @@ def permitted_calls():
     for file in programs.ROOT.glob("proto/bookstore/*/v1/*.proto"):
         package, source = file.parts[-3], file.read_text()
         lists = re.findall(r"callers: \[(.*?)\]", source)
-        assert len(lists) == len(re.findall(r"^\s*rpc ", source, re.M)), file
+        assert len(lists) == len(re.findall(r"^\s*rpc ", source, re.MULTILINE)), file
         callers = re.findall(r"\w+", " ".join(lists).lower())
         calls.update(itertools.product(callers, hosts.get(package, [package])))
     return calls

@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 
 import pytest
+
 from postgres.servers import SERVER_USER, ExternalShop, Server, free_port, install
 from recovery_shop import BOOK, http, sql, wait_for
 

@@ -16,7 +16,7 @@ NO_ORDER = "ord_01J0000000000000000000000A"
 
 
 def documented(shop, heading, **placeholders):
-    """Returns a function for each command under a heading of docs/fraud.md. It runs the command and returns its output."""
+    """For each command under a heading of docs/fraud.md, returns a function that runs it and returns its output."""
     section = (ROOT / "docs" / "fraud.md").read_text().split(f"## {heading}\n")[1]
     lines = re.search(r"```sh\n(.*?)```", section, re.DOTALL)[1].splitlines()
 

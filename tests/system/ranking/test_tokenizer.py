@@ -40,7 +40,7 @@ class Hub:
 
     def __init__(self, root):
         self.root = root
-        revision = re.search(r"^MULTILINGUAL_REVISION=(.*)", (ROOT / "tools/model.sh").read_text(), re.M)[1]
+        revision = re.search(r"^MULTILINGUAL_REVISION=(.*)", (ROOT / "tools/model.sh").read_text(), re.MULTILINE)[1]
         self.served = root / "hub" / revision / "folder/weights"
         self.served.parent.mkdir(parents=True)
         self.served.write_text("pinned")

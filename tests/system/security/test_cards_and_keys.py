@@ -14,6 +14,7 @@ import types
 import uuid
 
 import pytest
+
 from shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
 
 
@@ -173,7 +174,10 @@ def test_rotation_under_load_fails_no_request_and_retirement_invalidates_old_tok
     key_file = platform.state / "platform.key"
     old_copy = shutil.copy(key_file, tmp_path)
     leaked = bytes.fromhex(key_file.read_text())
-    owners = lambda: [(file.stat().st_uid, file.stat().st_mode) for file in (key_file, platform.state / "fraud.key")]
+
+    def owners():
+        return [(file.stat().st_uid, file.stat().st_mode) for file in (key_file, platform.state / "fraud.key")]
+
     owners_before, old_fraud_key = owners(), (platform.state / "fraud.key").read_text()
     books = sql(platform, "SELECT book_id FROM inventory.stock ORDER BY book_id LIMIT 200").split()
     purchases, stop = [], threading.Event()

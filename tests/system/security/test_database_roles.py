@@ -5,6 +5,7 @@ import pathlib
 import subprocess
 
 import pytest
+
 from shop_client import checkout, finished_order, sql, wait_for
 
 SCHEMAS = {

@@ -5,6 +5,7 @@ import secrets
 import uuid
 
 import pytest
+
 from shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
 
 STATUS_FIELDS = {"id", "version", "status", "created_at", "updated_at", "payment", "fulfilment", "links"}

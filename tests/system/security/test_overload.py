@@ -68,7 +68,7 @@ async def read_nothing(reader, writer, counts):
 
 
 async def run_attack(port, behaviours, pipe):
-    """Keeps one connection open per behaviour. Reports when all have started, and the counts when `pipe` is readable."""
+    """Holds one connection per behaviour. Reports when all have started, and the counts when `pipe` is readable."""
     counts = collections.Counter()
 
     async def reconnect(behaviour):

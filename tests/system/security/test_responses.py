@@ -5,6 +5,7 @@ import re
 import urllib.parse
 
 import pytest
+
 from conftest import ROOT
 from shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request
 

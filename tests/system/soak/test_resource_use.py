@@ -3,6 +3,7 @@
 import os
 
 import pytest
+
 from resource_use import Sample, sample, trend
 
 

@@ -13,6 +13,7 @@ import threading
 import time
 
 import pytest
+
 import resource_use
 from activities import Activities, request_until_answered
 from conftest import ROOT
@@ -51,7 +52,8 @@ def add_past_attempts(platform):
     sql(
         platform,
         f"""
-        INSERT INTO fraud.attempt (intent, order_key, card, email, address, network, recipient, at_ms, currency, amount_minor)
+        INSERT INTO fraud.attempt
+            (intent, order_key, card, email, address, network, recipient, at_ms, currency, amount_minor)
         SELECT n, n, n, n, n, n, n, 1000 * (extract(epoch FROM now()) - n), {int.from_bytes(b"EUR", "big")}, 2000
         FROM generate_series(1, {PAST_ATTEMPTS}) n""",
     )

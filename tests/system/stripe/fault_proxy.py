@@ -1,6 +1,7 @@
 """An HTTP proxy between the payment service and a double of Stripe, which records calls and injects faults."""
 
 import collections
+import contextlib
 import dataclasses
 import http.server
 import json
@@ -131,10 +132,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(text)
 
     def handle(self):
-        try:
+        with contextlib.suppress(ConnectionError):  # The client's deadline has passed.
             super().handle()
-        except ConnectionError:
-            pass  # The client's deadline has passed.
 
     def log_message(self, *arguments):
         pass

@@ -14,6 +14,7 @@ import tempfile
 import urllib.parse
 
 import pytest
+
 from browser_tests import node_runs_playwright
 from security.shop_client import wait_for
 

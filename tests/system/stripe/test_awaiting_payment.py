@@ -14,7 +14,7 @@ import pytest
 from conftest import ROOT, temporary_platform
 
 sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
-from shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for  # noqa: E402
+from shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
 
 CHALLENGE = "pm_card_threeDSecure2Required"
 

@@ -10,6 +10,7 @@ import types
 import zoneinfo
 
 import pytest
+
 from conftest import ROOT
 from fault_proxy import FaultProxy
 from fulfilment.fulfilment_client import Order, add_book, admin, buy, call, expect, place, running_shop

@@ -4,6 +4,7 @@ import concurrent.futures
 import re
 
 import pytest
+
 from browser_tests import PAGES, run_browser_tests
 from security.shop_client import request, wait_for
 from stripe_doubles import localstripe, path_with_npm

@@ -11,7 +11,7 @@ from fulfilment.random_sequence import Sequence, play_and_compare
 from stripe_doubles import seahaven
 from stripe_shop import APPROVED, stripe_shop
 
-SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", 300))
+SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "300"))
 DISPUTED = "4000000000000259"  # The double opens a dispute when it captures this card.
 # After a stored 500 that was not executed, a refund stays `requested` for 12 hours (docs/protocol.md B2).
 FAULT_WEIGHTS = {fault: 1 if fault in ("timeout", "late", "429") else 3 for fault in FAULTS if fault != "500"}

@@ -5,6 +5,7 @@ import re
 import subprocess
 
 import pytest
+
 from conftest import ROOT
 from fulfilment.fulfilment_client import Order
 from security.shop_client import wait_for

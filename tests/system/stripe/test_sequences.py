@@ -11,7 +11,7 @@ from fault_proxy import FAULTS
 from stripe_doubles import seahaven
 from stripe_shop import APPROVED, BOOK, CHALLENGED, DECLINED, TIMEOUT_SECONDS, stripe_shop
 
-SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", 300))
+SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "300"))
 CONCURRENT_BUYERS = 16
 # A timeout occupies a thread of the payment service, and a 429 pauses all requests.
 FAULT_WEIGHTS = {fault: 1 if fault in ("timeout", "late", "429") else 3 for fault in FAULTS}
@@ -142,7 +142,8 @@ def differences(shop):
     rows = [
         line.split("|")
         for line in shop.sql(
-            "SELECT order_id, orders.state, lower(orders.currency), total_minor, participant.state, intent_id, fulfilment"
+            "SELECT order_id, orders.state, lower(orders.currency), total_minor, participant.state, intent_id,"
+            " fulfilment"
             " FROM orders.orders LEFT JOIN payment.participant USING (order_id)"
         ).splitlines()
     ]

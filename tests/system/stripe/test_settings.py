@@ -1,5 +1,6 @@
 """Checks the shop settings, the legal pages and the way of Stripe's options through `up` and Compose."""
 
+import itertools
 import json
 import os
 import pathlib
@@ -12,6 +13,7 @@ import urllib.request
 
 import pytest
 import yaml
+
 from conftest import ROOT, bookstore_command
 
 SECRET_KEY = "sk_live_" + "s" * 24
@@ -105,7 +107,7 @@ def test_live_shop_keeps_its_secrets_apart_and_reloads_only_valid_settings(platf
         process = pathlib.Path("/proc", str(service["pid"]))
         arguments = (process / "cmdline").read_text().split("\0")
         texts += arguments
-        for option, value in zip(arguments, arguments[1:]):
+        for option, value in itertools.pairwise(arguments):
             if re.fullmatch("--stripe-.*-file", option):
                 copies[service["name"], option] = pathlib.Path(value)
                 user = int(re.search(r"Uid:\s+(\d+)", (process / "status").read_text())[1])

@@ -1,5 +1,6 @@
 """The TLS connection to Stripe, which a proxy on loopback intercepts."""
 
+import contextlib
 import socketserver
 import ssl
 import subprocess
@@ -37,10 +38,8 @@ def test_https_proxy_is_used_and_an_untrusted_certificate_never_gets_the_key(pla
             while self.rfile.readline().strip():
                 pass
             self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
-            try:
+            with contextlib.suppress(OSError):
                 decrypted.append(context.wrap_socket(self.request, server_side=True).recv(4096))
-            except OSError:
-                pass
 
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Interceptor) as proxy:
         threading.Thread(target=proxy.serve_forever, daemon=True).start()

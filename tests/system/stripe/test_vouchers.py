@@ -11,6 +11,7 @@ import types
 import uuid
 
 import pytest
+
 from conftest import temporary_platform
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "security"))

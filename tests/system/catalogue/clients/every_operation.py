@@ -13,6 +13,7 @@ import time
 import uuid
 
 import openapi_client as api
+
 from security.shop_client import random_card, wait_for
 
 URL, OPERATOR_TOKEN, FRAUD_MODEL, STRIPE_SHOP_URL, STRIPE_WEBHOOK_SECRET = sys.argv[1:]

@@ -23,8 +23,8 @@ import urllib.request
 
 from history import FOLDER, psql_command, running
 
-sys.path.insert(0, str(FOLDER.parent / "tests" / "system" / "security"))
-from shop_client import checkout, checkout_body, request
+sys.path.insert(0, str(FOLDER.parent / "tests" / "system"))
+from support.shop_client import checkout, checkout_body, request
 
 # A parameter without a value gets that of a random book.
 LISTS = [

@@ -13,7 +13,7 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
-pytest.register_assert_rewrite("recovery_shop", "repository_shop")
+pytest.register_assert_rewrite("support")
 
 
 def pytest_addoption(parser):

@@ -21,9 +21,9 @@ import sys
 import tempfile
 
 from conftest import ROOT, temporary_platform
-from fulfilment.fulfilment_client import TIMEOUT_SECONDS, buy, call, expect, place
-from recovery_shop import BOOK, DatabaseServer
-from security.shop_client import checkout_body, sql, wait_for
+from support.fulfilment_client import TIMEOUT_SECONDS, buy, call, expect, place
+from support.recovery_shop import BOOK, DatabaseServer
+from support.shop_client import checkout_body, sql, wait_for
 
 RELEASES = ROOT / "tests/system/releases"
 PINNED = ROOT / "tools/pinned.sh"

@@ -9,9 +9,9 @@ import time
 import pytest
 
 from conftest import run_bookstore
-from recovery_shop import SupervisedShop, copy, sql, wait_for
-from repository_shop import RepositoryShop, Sales, verify_loss
-from s3_server import S3Server
+from support.recovery_shop import SupervisedShop, copy, sql, wait_for
+from support.repository_shop import RepositoryShop, Sales, verify_loss
+from support.s3_server import S3Server
 from test_recovery import server, session_server, template  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.long

@@ -8,10 +8,10 @@ import subprocess
 import pytest
 
 from conftest import ROOT
-from fulfilment.fulfilment_client import TIMEOUT_SECONDS, Order, buy, call, expect
 from record_release import PINNED, RELEASES, wait_for_state
-from recovery_shop import BOOK, DatabaseServer
-from security.shop_client import sql
+from support.fulfilment_client import TIMEOUT_SECONDS, Order, buy, call, expect
+from support.recovery_shop import BOOK, DatabaseServer
+from support.shop_client import sql
 
 # Renamed fields are allowed, because only the binary encoding is sent and stored.
 BUF_RULES = {

@@ -15,7 +15,7 @@ import time
 import pytest
 
 from conftest import ROOT, Platform
-from recovery_shop import BIN, BOOK, CATALOGUE, DatabaseServer, SupervisedShop, http, sql, wait_for
+from support.recovery_shop import BIN, BOOK, CATALOGUE, DatabaseServer, SupervisedShop, http, sql, wait_for
 
 PROGRAMS = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb")).parent
 ROOT_USER = os.geteuid() == 0

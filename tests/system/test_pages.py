@@ -2,8 +2,8 @@
 
 import pytest
 
-from browser_tests import PAGES, needs_playwright, run_browser_tests
 from conftest import temporary_platform
+from support.browser_tests import PAGES, needs_playwright, run_browser_tests
 
 
 def pytest_generate_tests(metafunc):

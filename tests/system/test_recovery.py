@@ -14,8 +14,8 @@ import types
 
 import pytest
 
-from fulfilment.fulfilment_client import Order, expect
-from recovery_shop import (
+from support.fulfilment_client import Order, expect
+from support.recovery_shop import (
     CATALOGUE,
     PROBLEM_EXITS,
     DatabaseServer,

@@ -5,8 +5,8 @@ import subprocess
 
 import pytest
 
-from recovery_shop import SupervisedShop, copy, sql, wait_for
-from repository_shop import RepositoryShop, Sales, verify_loss
+from support.recovery_shop import SupervisedShop, copy, sql, wait_for
+from support.repository_shop import RepositoryShop, Sales, verify_loss
 from test_recovery import server, session_server, template  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.long

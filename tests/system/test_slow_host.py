@@ -16,7 +16,7 @@ import time
 
 import pytest
 
-from recovery_shop import BIN, CATALOGUE, checkout_request, http, sql, wait_for
+from support.recovery_shop import BIN, CATALOGUE, checkout_request, http, sql, wait_for
 
 EXECUTORS = ("executor", "executor-2", "executor-3")
 JSON = {"Content-Type": "application/json"}

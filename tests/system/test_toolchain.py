@@ -16,8 +16,8 @@ import time
 import pytest
 
 from conftest import ROOT
-from deploy import debian_root
 from postgres.servers import free_port
+from support import debian_root
 from test_readme import readme_order_command
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="creating a root file system needs root")

@@ -6,20 +6,17 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import urllib.request
 import uuid
 
 import pytest
 
 from conftest import ROOT, pinned_packages
-from fulfilment.fulfilment_client import running_shop
 from ranking.test_fraud_api import import_model
-from security.shop_client import admin_token
-
-sys.path.append(str(ROOT / "tests" / "system" / "stripe"))
-from stripe_doubles import localstripe
-from stripe_shop import WEBHOOK_SECRET, stripe_shop
+from support.fulfilment_client import running_shop
+from support.shop_client import admin_token
+from support.stripe_doubles import localstripe
+from support.stripe_shop import WEBHOOK_SECRET, stripe_shop
 
 PINNED = ROOT / "tools" / "pinned.sh"
 CLIENTS = pathlib.Path(__file__).parent / "clients"

@@ -10,7 +10,7 @@ import pytest
 
 import onix_feed
 from conftest import ROOT, bookstore_command
-from recovery_shop import BOOK, checkout_request, http, wait_for
+from support.recovery_shop import BOOK, checkout_request, http, wait_for
 
 
 def run(shop, *arguments, **options):

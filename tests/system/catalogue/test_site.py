@@ -3,17 +3,14 @@
 import json
 import re
 import subprocess
-import sys
 from xml.etree import ElementTree
 
 import pytest
 
-from browser_tests import needs_playwright, run_browser_tests
 from conftest import ROOT, bookstore_command, temporary_platform
-
-sys.path.append(str(ROOT / "tests" / "system" / "security"))
-from nginx_proxy import running_proxy
-from shop_client import admin_token, request, sql
+from support.browser_tests import needs_playwright, run_browser_tests
+from support.nginx_proxy import running_proxy
+from support.shop_client import admin_token, request, sql
 
 NAME = 'Quill & "Söhne"'
 PUBLIC_URL = "https://example.com/shop"

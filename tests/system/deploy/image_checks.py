@@ -6,7 +6,7 @@ import tarfile
 
 import pytest
 
-from images import VERSION, podman
+from support.images import VERSION, podman
 
 SERVICES = [
     "orchestrator",

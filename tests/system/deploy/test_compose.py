@@ -16,10 +16,9 @@ import time
 
 import pytest
 
-import images
-import own_shop
 from conftest import ROOT, pinned_packages
-from images import podman
+from support import images, own_shop
+from support.images import podman
 
 pytestmark = pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(images.unavailable_reason()))
 

@@ -14,8 +14,8 @@ import time
 
 import pytest
 
-import debian_root
 from conftest import ROOT
+from support import debian_root
 
 CACHE = ROOT / ".cache" / "debian"
 ROLES = ["orchestrator", "verification", "fraud", "suggestions", "inventory", "payment", "executor"]

@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from recovery_shop import BIN, DatabaseServer, ManualShop, http, sql, wait_for
+from support.recovery_shop import BIN, DatabaseServer, ManualShop, http, sql, wait_for
 
 SERVICES = tuple(ManualShop.SERVICES)
 # The method by which a replica's share of the calls is measured.

@@ -5,8 +5,8 @@ import time
 
 import pytest
 
-import images
-from images import podman
+from support import images
+from support.images import podman
 
 pytest.register_assert_rewrite("image_checks")
 from image_checks import *  # noqa: E402,F403

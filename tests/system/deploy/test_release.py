@@ -6,10 +6,10 @@ import subprocess
 
 import pytest
 
-import images
 from conftest import ROOT
-from images import VERSION
-from recovery_shop import wait_for
+from support import images
+from support.images import VERSION
+from support.recovery_shop import wait_for
 
 RELEASE, PINNED = ROOT / "tools/release.sh", ROOT / "tools/pinned.sh"
 

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-import images
+from support import images
 
 pytest.register_assert_rewrite("image_checks")
 from image_checks import *  # noqa: E402,F403

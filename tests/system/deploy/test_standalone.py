@@ -12,14 +12,12 @@ import shlex
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 
 import pytest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from conftest import ROOT, run_bookstore
-from recovery_shop import http, sql, wait_for
+from support.recovery_shop import http, sql, wait_for
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="needs root to change the user and the mounts")
 

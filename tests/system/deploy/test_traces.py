@@ -18,9 +18,9 @@ import uuid
 
 import pytest
 
-import recovery_shop
 from conftest import ROOT, pinned_packages, temporary_platform
-from recovery_shop import wait_for
+from support import recovery_shop
+from support.recovery_shop import wait_for
 
 HERE = ROOT / "tests" / "system" / "deploy"
 LOST_AUTHORISATION_CARD = "400000990100001"  # The sandbox loses the first request. Lacks the check digit.

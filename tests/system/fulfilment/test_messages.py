@@ -10,9 +10,9 @@ import subprocess
 import pytest
 
 from conftest import ROOT, pinned_packages
-from fulfilment.fulfilment_client import TIMEOUT_SECONDS, add_book, admin, buy, call, expect, place, running_shop
-from fulfilment.mail_server import PASSWORD, Mailpit, free_port, serving
-from security.shop_client import checkout, checkout_body, request, sql, wait_for
+from support.fulfilment_client import TIMEOUT_SECONDS, add_book, admin, buy, call, expect, place, running_shop
+from support.mail_server import PASSWORD, Mailpit, free_port, serving
+from support.shop_client import checkout, checkout_body, request, sql, wait_for
 
 OUTAGE_ORDERS = int(os.environ.get("BOOKSTORE_OUTAGE_ORDERS", "10000"))
 COMPLETES_AFTER_TWO_MINUTES = "4000009906000008"

@@ -3,8 +3,8 @@
 import os
 import uuid
 
-from fulfilment.fulfilment_client import place, running_shop
-from fulfilment.random_sequence import Sequence, play_and_compare, rows_of
+from support.fulfilment_client import place, running_shop
+from support.random_sequence import Sequence, play_and_compare, rows_of
 
 SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "5000"))
 STATUS_OF_OUTCOME = {"approved": "succeeded", "open": "pending", "declined": "failed"}

@@ -8,8 +8,8 @@ import random
 import threading
 import time
 
-from fulfilment.fulfilment_client import TIMEOUT_SECONDS, Order, admin, buy, call, expect, running_shop
-from security.shop_client import admin_token, request, sql, wait_for
+from support.fulfilment_client import TIMEOUT_SECONDS, Order, admin, buy, call, expect, running_shop
+from support.shop_client import admin_token, request, sql, wait_for
 
 SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "5000"))
 SLICE_SEQUENCES = 100

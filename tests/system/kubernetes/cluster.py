@@ -17,6 +17,8 @@ import subprocess
 import sys
 import uuid
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))  # The script needs `support` without pytest.
+
 import credentials
 import machine
 import pause_image

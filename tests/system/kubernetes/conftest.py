@@ -1,19 +1,16 @@
 """Fixtures that provide a Kubernetes cluster with the shop's images."""
 
 import os
-import pathlib
 import signal
-import sys
 import tempfile
 
 import pytest
 
-sys.path += [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in (".", "deploy", "security")]
-pytest.register_assert_rewrite("own_shop", "release")
+pytest.register_assert_rewrite("release")
 
-import images as container_images
 import programs
 from cluster import Cluster, reason_unavailable
+from support import images as container_images
 
 
 def pytest_configure(config):

@@ -13,7 +13,7 @@ import threading
 import time
 import uuid
 
-from shop_client import checkout_body
+from support.shop_client import checkout_body
 
 CHECKOUTS_PER_SECOND = 5
 SHOPPERS_MAX = 100  # While this many are waiting, no further shopper arrives.

@@ -8,7 +8,7 @@ import subprocess
 import zlib
 
 import programs
-from namespaces import network_of
+from support.namespaces import network_of
 from waiting import wait_for
 
 BOOT = pathlib.Path(__file__).resolve().parent / "boot"

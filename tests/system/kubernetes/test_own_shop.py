@@ -5,9 +5,9 @@ import json
 import pathlib
 import re
 
-import own_shop
 from programs import ROOT
 from release import STATELESS, Release
+from support import own_shop
 
 
 def process_of(release, component):

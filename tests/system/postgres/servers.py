@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from conftest import ROOT
-from recovery_shop import BIN, CATALOGUE, SupervisedShop, sql
+from support.recovery_shop import BIN, CATALOGUE, SupervisedShop, sql
 
 PACKAGES = {15: ["postgresql=15.18"], 18: ["postgresql=18.6", "pgvector=0.8.1"]}
 ACCEPTED_PGVECTOR = "0.8.1"

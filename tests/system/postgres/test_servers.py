@@ -11,7 +11,7 @@ import tempfile
 import pytest
 
 from postgres.servers import SERVER_USER, ExternalShop, Server, free_port, install
-from recovery_shop import BOOK, http, sql, wait_for
+from support.recovery_shop import BOOK, http, sql, wait_for
 
 
 def public_folder(stack):

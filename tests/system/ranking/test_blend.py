@@ -4,15 +4,12 @@ import json
 import re
 import shlex
 import subprocess
-import sys
 
 import pytest
 
 from conftest import ROOT, bookstore_command
 from outside_data import DATA, needs_goodbooks, needs_retail
-
-sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
-from shop_client import checkout, checkout_body, finished_order, request, sql, wait_for
+from support.shop_client import checkout, checkout_body, finished_order, request, sql, wait_for
 
 
 def documented(heading):

@@ -4,13 +4,10 @@ import json
 import re
 import shlex
 import subprocess
-import sys
 import uuid
 
 from conftest import ROOT, bookstore_command
-
-sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
-from shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request, wait_for
+from support.shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request, wait_for
 
 NO_ORDER = "ord_01J0000000000000000000000A"
 

@@ -3,14 +3,19 @@
 import json
 import os
 import signal
-import sys
 import urllib.request
 
-from conftest import ROOT
-from fulfilment.fulfilment_client import Order
-
-sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
-from shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request, sql, wait_for
+from support.fulfilment_client import Order
+from support.shop_client import (
+    admin_token,
+    checkout,
+    checkout_body,
+    finished_order,
+    random_card,
+    request,
+    sql,
+    wait_for,
+)
 
 
 def admin(shop, method, path, body=None):

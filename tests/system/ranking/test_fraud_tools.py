@@ -11,7 +11,7 @@ import pytest
 
 from conftest import ROOT, bookstore_command
 from outside_data import DATA, needs_handbook, needs_retail
-from recovery_shop import checkout_request, http, sql, wait_for
+from support.recovery_shop import checkout_request, http, sql, wait_for
 
 CATALOGUE = (
     "id,title,authors,price_minor,currency,stock\n"

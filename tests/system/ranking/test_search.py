@@ -4,16 +4,13 @@ import json
 import math
 import re
 import shlex
-import sys
 import urllib.parse
 
 import pytest
 
 from conftest import ROOT, temporary_platform
 from outside_data import DATA, needs_queries
-
-sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
-from shop_client import request, sql, wait_for
+from support.shop_client import request, sql, wait_for
 
 ENGLISH, FOREIGN = (ROOT / "bench" / "search" / name for name in ("queries.tsv", "multilingual.tsv"))
 FARM_QUERY, ANIMAL_FARM = "Tiere übernehmen einen Bauernhof", "bk_0132"

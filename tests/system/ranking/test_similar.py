@@ -5,16 +5,13 @@ import gzip
 import random
 import re
 import shlex
-import sys
 import urllib.parse
 
 import pytest
 
 from conftest import ROOT
 from outside_data import DATA, needs_goodbooks
-
-sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
-from shop_client import checkout, checkout_body, request, sql, wait_for
+from support.shop_client import checkout, checkout_body, request, sql, wait_for
 
 GOODBOOKS = DATA / "goodbooks-books.csv.gz"
 with open(ROOT / "data" / "catalogue.csv", newline="") as sample_file:

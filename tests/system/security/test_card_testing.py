@@ -13,7 +13,16 @@ import uuid
 import pytest
 
 from conftest import temporary_platform
-from shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request, sql, wait_for
+from support.shop_client import (
+    admin_token,
+    checkout,
+    checkout_body,
+    finished_order,
+    random_card,
+    request,
+    sql,
+    wait_for,
+)
 
 DO_NOT_HONOR = "4000009914"  # The sandbox declines the authorisation of every card with this prefix.
 STOLEN_CARD = "4000000000009979"

@@ -15,7 +15,7 @@ import uuid
 
 import pytest
 
-from shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
+from support.shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
 
 
 def encodings(number):

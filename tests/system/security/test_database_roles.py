@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from shop_client import checkout, finished_order, sql, wait_for
+from support.shop_client import checkout, finished_order, sql, wait_for
 
 SCHEMAS = {
     "orchestrator": {"catalogue", "orders", "operators"},

@@ -11,7 +11,7 @@ import urllib.request
 import pytest
 
 from conftest import bookstore_command
-from shop_client import admin_token, checkout, checkout_body, request, sql, wait_for
+from support.shop_client import admin_token, checkout, checkout_body, request, sql, wait_for
 
 SHOP_ORIGIN = "https://shop.example"
 

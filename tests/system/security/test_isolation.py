@@ -15,7 +15,7 @@ import tempfile
 import pytest
 
 from conftest import bookstore_command, temporary_platform
-from shop_client import checkout, finished_order, request, wait_for
+from support.shop_client import checkout, finished_order, request, wait_for
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="requires root")
 

@@ -12,7 +12,7 @@ import types
 
 import pytest
 
-from shop_client import admin_token, checkout, request, sql, wait_for
+from support.shop_client import admin_token, checkout, request, sql, wait_for
 
 BOOKSTORECTL = pathlib.Path(__file__).resolve().parents[3] / "build/release/bin/bookstorectl"
 OS_USER = "user:" + pwd.getpwuid(os.getuid()).pw_name

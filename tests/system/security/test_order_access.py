@@ -6,7 +6,7 @@ import uuid
 
 import pytest
 
-from shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
+from support.shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
 
 STATUS_FIELDS = {"id", "version", "status", "created_at", "updated_at", "payment", "fulfilment", "links"}
 DECLINED_AT_AUTHORISATION = "4000009914"

@@ -5,8 +5,8 @@ import uuid
 
 import pytest
 
-from fulfilment.fulfilment_client import Order
-from shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
+from support.fulfilment_client import Order
+from support.shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
 
 DECLINED_CARD = "4000000000000002"
 

@@ -9,8 +9,8 @@ import subprocess
 import pytest
 
 from conftest import bookstore_command
-from nginx_proxy import running_proxy
-from shop_client import admin_token, checkout, sql
+from support.nginx_proxy import running_proxy
+from support.shop_client import admin_token, checkout, sql
 
 pytestmark = pytest.mark.long
 

@@ -7,7 +7,7 @@ import urllib.parse
 import pytest
 
 from conftest import ROOT
-from shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request
+from support.shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request
 
 HOSTILE = [
     "<script>alert(1)</script>",

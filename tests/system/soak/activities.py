@@ -10,9 +10,9 @@ import subprocess
 import urllib.parse
 
 from conftest import ROOT
-from fulfilment.fulfilment_client import TIMEOUT_SECONDS, call, expect, place
-from recovery_shop import BIN
-from security.shop_client import request, sql, wait_for
+from support.fulfilment_client import TIMEOUT_SECONDS, call, expect, place
+from support.recovery_shop import BIN
+from support.shop_client import request, sql, wait_for
 
 BOOKS = [f"bk_soak_{number}" for number in range(20)]
 with open(ROOT / "data" / "catalogue.csv", newline="") as sample_file:

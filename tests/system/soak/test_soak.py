@@ -17,8 +17,8 @@ import pytest
 import resource_use
 from activities import Activities, request_until_answered
 from conftest import ROOT
-from fulfilment import fulfilment_client
-from security.shop_client import sql, wait_for
+from support import fulfilment_client
+from support.shop_client import sql, wait_for
 
 SECONDS = 60 * int(os.environ.get("BOOKSTORE_SOAK_MINUTES", "60"))
 FAULT_INTERVAL_SECONDS = SECONDS / 30

@@ -5,16 +5,13 @@ import json
 import random
 import statistics
 import subprocess
-import sys
 import time
 import uuid
 
 import pytest
 
-from conftest import ROOT, temporary_platform
-
-sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
-from shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
+from conftest import temporary_platform
+from support.shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
 
 CHALLENGE = "pm_card_threeDSecure2Required"
 

@@ -12,13 +12,13 @@ import zoneinfo
 import pytest
 
 from conftest import ROOT
-from fault_proxy import FaultProxy
-from fulfilment.fulfilment_client import Order, add_book, admin, buy, call, expect, place, running_shop
-from fulfilment.mail_server import Mailpit
-from interrupted_write import crash_after_write
-from security.shop_client import request, sql, wait_for
-from stripe_doubles import seahaven
-from stripe_shop import StripeShop
+from support.fault_proxy import FaultProxy
+from support.fulfilment_client import Order, add_book, admin, buy, call, expect, place, running_shop
+from support.interrupted_write import crash_after_write
+from support.mail_server import Mailpit
+from support.shop_client import request, sql, wait_for
+from support.stripe_doubles import seahaven
+from support.stripe_shop import StripeShop
 from test_settings import DOCUMENTED, attempt, live_options
 
 LOCAL_RATES = re.findall(r"```toml\n(.*?)```", (ROOT / "docs/selling.md").read_text(), re.DOTALL)[1]

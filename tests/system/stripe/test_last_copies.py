@@ -12,7 +12,7 @@ import uuid
 import pytest
 
 from conftest import temporary_platform
-from security.shop_client import admin_token, checkout, finished_order, request, wait_for
+from support.shop_client import admin_token, checkout, finished_order, request, wait_for
 from test_awaiting_payment import (
     CHALLENGE,
     assert_charged_once,

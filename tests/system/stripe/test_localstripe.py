@@ -5,10 +5,10 @@ import re
 
 import pytest
 
-from browser_tests import PAGES, run_browser_tests
-from security.shop_client import request, wait_for
-from stripe_doubles import localstripe, path_with_npm
-from stripe_shop import CHALLENGED, TIMEOUT_SECONDS, WEBHOOK_SECRET, stripe_shop
+from support.browser_tests import PAGES, run_browser_tests
+from support.shop_client import request, wait_for
+from support.stripe_doubles import localstripe, path_with_npm
+from support.stripe_shop import CHALLENGED, TIMEOUT_SECONDS, WEBHOOK_SECRET, stripe_shop
 
 
 @pytest.fixture(scope="module")

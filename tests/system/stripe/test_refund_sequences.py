@@ -5,11 +5,11 @@ import os
 import random
 import threading
 
-from fault_proxy import FAULTS
-from fulfilment.fulfilment_client import place
-from fulfilment.random_sequence import Sequence, play_and_compare
-from stripe_doubles import seahaven
-from stripe_shop import APPROVED, stripe_shop
+from support.fault_proxy import FAULTS
+from support.fulfilment_client import place
+from support.random_sequence import Sequence, play_and_compare
+from support.stripe_doubles import seahaven
+from support.stripe_shop import APPROVED, stripe_shop
 
 SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "300"))
 DISPUTED = "4000000000000259"  # The double opens a dispute when it captures this card.

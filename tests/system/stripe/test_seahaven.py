@@ -7,10 +7,10 @@ import subprocess
 import pytest
 
 from conftest import ROOT
-from fulfilment.fulfilment_client import Order
-from security.shop_client import wait_for
-from stripe_doubles import seahaven, stripe_mock
-from stripe_shop import BOOK, CHALLENGED, TIMEOUT_SECONDS, stripe_shop
+from support.fulfilment_client import Order
+from support.shop_client import wait_for
+from support.stripe_doubles import seahaven, stripe_mock
+from support.stripe_shop import BOOK, CHALLENGED, TIMEOUT_SECONDS, stripe_shop
 
 
 @pytest.fixture(scope="module")

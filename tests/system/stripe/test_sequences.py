@@ -7,9 +7,9 @@ import random
 import threading
 import time
 
-from fault_proxy import FAULTS
-from stripe_doubles import seahaven
-from stripe_shop import APPROVED, BOOK, CHALLENGED, DECLINED, TIMEOUT_SECONDS, stripe_shop
+from support.fault_proxy import FAULTS
+from support.stripe_doubles import seahaven
+from support.stripe_shop import APPROVED, BOOK, CHALLENGED, DECLINED, TIMEOUT_SECONDS, stripe_shop
 
 SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "300"))
 CONCURRENT_BUYERS = 16

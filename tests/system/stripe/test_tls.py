@@ -6,8 +6,8 @@ import ssl
 import subprocess
 import threading
 
-from security.shop_client import wait_for
-from stripe_shop import TIMEOUT_SECONDS, stripe_options
+from support.shop_client import wait_for
+from support.stripe_shop import TIMEOUT_SECONDS, stripe_options
 
 
 def test_https_proxy_is_used_and_an_untrusted_certificate_never_gets_the_key(platform, tmp_path, monkeypatch):

@@ -2,9 +2,7 @@
 
 import collections
 import concurrent.futures
-import pathlib
 import random
-import sys
 import threading
 import time
 import types
@@ -13,9 +11,7 @@ import uuid
 import pytest
 
 from conftest import temporary_platform
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "security"))
-from shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
+from support.shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
 
 BOOK = "voucher-test"
 

@@ -14,7 +14,7 @@ import uuid
 
 import openapi_client as api
 
-from security.shop_client import random_card, wait_for
+from support.shop_client import random_card, wait_for
 
 URL, OPERATOR_TOKEN, FRAUD_MODEL, STRIPE_SHOP_URL, STRIPE_WEBHOOK_SECRET = sys.argv[1:]
 TIMEOUT_SECONDS = 300  # Only a failing test waits this long.

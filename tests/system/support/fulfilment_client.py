@@ -6,8 +6,8 @@ import time
 import uuid
 
 from conftest import temporary_platform
-from fulfilment.openapi_check import check_response
-from security.shop_client import admin_token, checkout_body, request, wait_for
+from support.openapi_check import check_response
+from support.shop_client import admin_token, checkout_body, request, wait_for
 
 TIMEOUT_SECONDS = 300  # Only a failing test waits this long.
 

@@ -4,7 +4,7 @@ import re
 
 import jsonschema
 
-from security.shop_client import request
+from support.shop_client import request
 
 _document = {}  # All shops of a run serve the same one.
 _valid_shapes = set()

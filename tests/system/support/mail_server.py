@@ -6,8 +6,8 @@ import socket
 import subprocess
 import urllib.request
 
-from security.shop_client import wait_for
-from stripe.stripe_doubles import conda_package
+from support.shop_client import wait_for
+from support.stripe_doubles import conda_package
 
 TIMEOUT_SECONDS = 300  # Only a failing test waits this long.
 PASSWORD = "smtp-secret-5521"

@@ -14,7 +14,7 @@ import tempfile
 import uuid
 
 from conftest import ROOT
-from shop_client import checkout_body, wait_for
+from support.shop_client import checkout_body, wait_for
 
 
 def free_ports(count):

@@ -4,8 +4,8 @@ import concurrent.futures
 import json
 import subprocess
 
-from repository_shop import freeze_tree, kill_all
-from security.shop_client import sql, wait_for
+from support.repository_shop import freeze_tree, kill_all
+from support.shop_client import sql, wait_for
 
 
 def crash_after_write(platform, table, action):

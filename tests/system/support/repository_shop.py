@@ -10,7 +10,7 @@ import subprocess
 import threading
 import time
 
-from recovery_shop import SupervisedShop, sql, wait_for
+from support.recovery_shop import SupervisedShop, sql, wait_for
 
 ORDERS_PER_SECOND = 5
 LOSS_SECONDS_MAX = 60

@@ -12,10 +12,10 @@ import time
 import types
 import uuid
 
-from fulfilment.mail_server import TIMEOUT_SECONDS, Mailpit
-from kubernetes.namespaces import network_of
-from security.shop_client import GOOD_CARD, checkout_body, finished_order, request, wait_for
-from stripe.stripe_doubles import SECRET_KEY, localstripe
+from support.mail_server import TIMEOUT_SECONDS, Mailpit
+from support.namespaces import network_of
+from support.shop_client import GOOD_CARD, checkout_body, finished_order, request, wait_for
+from support.stripe_doubles import SECRET_KEY, localstripe
 
 PROGRAM = pathlib.Path(__file__).resolve().parents[3] / "build/release/bin/bookstore"
 PUBLIC_URL = "https://quill.example"

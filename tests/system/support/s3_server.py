@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from conftest import ROOT
-from recovery_shop import http, wait_for
+from support.recovery_shop import http, wait_for
 
 VERSION = "4.18"
 

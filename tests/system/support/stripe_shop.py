@@ -10,9 +10,9 @@ import urllib.request
 import uuid
 
 from conftest import ROOT, temporary_platform
-from fault_proxy import FaultProxy
-from security.shop_client import admin_token, request, sql, wait_for
-from stripe_doubles import SECRET_KEY
+from support.fault_proxy import FaultProxy
+from support.shop_client import admin_token, request, sql, wait_for
+from support.stripe_doubles import SECRET_KEY
 
 WEBHOOK_SECRET = "whsec_current"
 APPROVED, DECLINED, CHALLENGED = "4242424242424242", "4000000000000341", "4000002760003184"

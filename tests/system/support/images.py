@@ -2,9 +2,10 @@
 
 The base image is made with mmdebstrap from the host's Debian release and apt sources. The compile stage is replaced
 by an installation of build/release. Podman's storage is in .cache/podman, apart from the host's own images.
+In tests/system:
 
-    images.py [FOLDER]          builds both images, and saves them as archives in FOLDER if it is given
-    images.py podman ARGUMENT…  runs Podman on that storage
+    python3 -m support.images [FOLDER]          builds both images, and saves them as archives in FOLDER if it is given
+    python3 -m support.images podman ARGUMENT…  runs Podman on that storage
 """
 
 import contextlib
@@ -18,7 +19,7 @@ import sys
 import tempfile
 from typing import NamedTuple
 
-import debian_root
+from support import debian_root
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 CACHE = ROOT / ".cache" / "podman"

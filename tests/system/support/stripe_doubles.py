@@ -15,8 +15,8 @@ import urllib.parse
 
 import pytest
 
-from browser_tests import node_runs_playwright
-from security.shop_client import wait_for
+from support.browser_tests import node_runs_playwright
+from support.shop_client import wait_for
 
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = HERE.parents[2] / ".cache" / "stripe"

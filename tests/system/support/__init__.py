@@ -1,0 +1,1 @@
+"""Code that several suites share. It imports nothing from their folders."""

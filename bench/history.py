@@ -28,6 +28,10 @@ def psql_command(state):
     return ["psql", "-XqAt", "-v", "ON_ERROR_STOP=1", url.replace("//bookstore@", "//postgres@")]
 
 
+def sql(state, statement):
+    return subprocess.check_output([*psql_command(state), "-c", statement], text=True).strip()
+
+
 def add_history(state, orders):
     """Places a few orders in a new, running shop and clones them into `orders` orders of the last two years."""
     bookstore(state, "bench", "checkout", "--rate", 20, "--seconds", 5, "--warm-up", 0)

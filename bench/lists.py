@@ -21,7 +21,7 @@ import types
 import urllib.parse
 import urllib.request
 
-from history import FOLDER, psql_command, running
+from history import FOLDER, running, sql
 
 sys.path.insert(0, str(FOLDER.parent / "tests" / "system"))
 from support.shop_client import checkout, checkout_body, request
@@ -51,10 +51,6 @@ LISTS = [
     "subject&sort=featured&group=work",
     "subject=unknown&max_price",
 ]
-
-
-def sql(state, statement):
-    return subprocess.check_output([*psql_command(state), "-c", statement], text=True).strip()
 
 
 def generate(titles, stocked_every):

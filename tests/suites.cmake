@@ -109,7 +109,7 @@ suite_test(NAME browsers SUITE pages BUILDS apps PACKAGES python3-pytest chromiu
 suite_test(NAME compatibility SUITE upgrade BUILDS apps PACKAGES python3-pytest xz-utils SERIAL
   COMMAND ${pytest} tests/system/test_compatibility.py SLICE --slice)
 suite_test(NAME rolling_upgrade SUITE upgrade BUILDS apps bookstore_bench order_executor_ahead SERIAL
-  COMMAND sh -c [[python3 tests/upgrade/rolling_upgrade.py "$1" "$2" --model "$BOOKSTORE_MODEL_DIR"]] sh
+  COMMAND sh -c [[python3 -B tests/upgrade/rolling_upgrade.py "$1" "$2" --model "$BOOKSTORE_MODEL_DIR"]] sh
           "${CMAKE_BINARY_DIR}/bin" $<TARGET_FILE:order_executor_ahead>)
 
 # Deployments without the supervisor.
@@ -135,6 +135,8 @@ suite_test(NAME kubernetes_smoke SUITE kubernetes BUILDS apps PACKAGES ${kuberne
   COMMAND ${pytest} tests/system/kubernetes -m smoke)
 
 bookstore_command_test(NAME web_build_test LABELS fast COMMAND python3 tools/web_test.py)
+bookstore_command_test(NAME waiting_test LABELS fast
+  COMMAND env PYTHONPATH=tests/system python3 -B -m unittest support.waiting_test)
 
 # First starts on minimal systems. All but the first case compile the whole project.
 foreach(case IN ITEMS installation_failures conda_without_root debian_12 debian_13)

@@ -20,10 +20,13 @@ import subprocess
 import sys
 import tempfile
 
-from conftest import ROOT, temporary_platform
-from support.fulfilment_client import TIMEOUT_SECONDS, buy, call, expect, place
+from support.database import sql
+from support.fulfilment_client import buy, call, expect, place
+from support.paths import ROOT
+from support.platforms import temporary_platform
 from support.recovery_shop import BOOK, DatabaseServer
-from support.shop_client import checkout_body, sql, wait_for
+from support.shop_client import checkout_body
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 RELEASES = ROOT / "tests/system/releases"
 PINNED = ROOT / "tools/pinned.sh"

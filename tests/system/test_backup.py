@@ -8,10 +8,12 @@ import time
 
 import pytest
 
-from conftest import run_bookstore
-from support.recovery_shop import SupervisedShop, copy, sql, wait_for
+from support.database import sql_rows
+from support.platforms import run_bookstore
+from support.recovery_shop import SupervisedShop, copy
 from support.repository_shop import RepositoryShop, Sales, verify_loss
 from support.s3_server import S3Server
+from support.waiting import wait_for
 from test_recovery import server, session_server, template  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.long
@@ -45,15 +47,17 @@ def backup_state(shop):
 
 
 def wait_for_problem(shop, problem):
-    wait_for(lambda: sql(shop.database, "SELECT problem FROM operators.backup_state") == [problem], repr(problem), 300)
+    wait_for(
+        lambda: sql_rows(shop.database, "SELECT problem FROM operators.backup_state") == [problem], repr(problem), 300
+    )
     assert backup_state(shop) == (problem or "ok")
 
 
 def wait_until_recoverable(shop):
     """Waits until the shop reports the present as recoverable, and returns that time."""
-    (now,) = sql(shop.database, "SELECT now()")
+    (now,) = sql_rows(shop.database, "SELECT now()")
     wait_for(
-        lambda: sql(shop.database, f"SELECT 1 FROM operators.backup_state WHERE recoverable_at > '{now}'"),
+        lambda: sql_rows(shop.database, f"SELECT 1 FROM operators.backup_state WHERE recoverable_at > '{now}'"),
         "a newer recoverable point",
         120,
     )
@@ -66,7 +70,7 @@ def base_backups(shop):
 
 def fill_wal_segments(shop, count):
     for _ in range(count):
-        sql(
+        sql_rows(
             shop.database.replace("bookstore@", "postgres@"),
             "SELECT pg_logical_emit_message(true, 'test', ''), pg_switch_wal()",
         )
@@ -160,7 +164,7 @@ def test_each_point_has_its_keys_and_settings_and_the_original_cannot_return(sho
     start(shop, "--shop-settings", settings / "shop.toml")
     wait_for(lambda: base_backups(shop), "the first base backup", 300)
     # The earliest time that can be restored is the first whole second after the base backup.
-    sql(shop.database, "SELECT pg_sleep_until(date_trunc('second', now()) + interval '1 second')")
+    sql_rows(shop.database, "SELECT pg_sleep_until(date_trunc('second', now()) + interval '1 second')")
     old_key, before_rotation = key.read_text(), wait_until_recoverable(shop)
     shop.run("keys", "rotate", "--fraud", "--wait")
     shop.run("keys", "retire")
@@ -225,4 +229,4 @@ def test_mistakes_are_refused_and_the_option_lasts_until_it_is_unset(shop):
     assert backup_state(shop) == "ok" and len(base_backups(shop)) == 1
     shop.down()
     shop.up("--unset", "backup-repository")
-    assert backup_state(shop) == "none" and sql(shop.database, "SHOW archive_mode") == ["off"]
+    assert backup_state(shop) == "none" and sql_rows(shop.database, "SHOW archive_mode") == ["off"]

@@ -3,10 +3,11 @@
 import os
 import shutil
 import signal
-import time
 import urllib.request
 
 import pytest
+
+from support.waiting import wait_for
 
 
 @pytest.mark.long
@@ -93,7 +94,7 @@ def test_stopped_supervisor_is_reported_and_can_be_shut_down(platform):
     metrics = urllib.request.urlopen(platform.json("status")["metrics"]).read()
     assert b"bookstore_supervisor_heartbeat_timestamp_seconds" in metrics
     os.kill(platform.json("status")["pid"], signal.SIGSTOP)
-    deadline = time.monotonic() + 30
-    while "the supervisor is hanging" not in platform.run("status", check=False):
-        assert time.monotonic() < deadline, "status does not report the supervisor"
+    wait_for(
+        lambda: "the supervisor is hanging" in platform.run("status", check=False), "status to report the supervisor"
+    )
     platform.run("down")

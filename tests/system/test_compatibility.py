@@ -7,11 +7,12 @@ import subprocess
 
 import pytest
 
-from conftest import ROOT
 from record_release import PINNED, RELEASES, wait_for_state
-from support.fulfilment_client import TIMEOUT_SECONDS, Order, buy, call, expect
+from support.database import sql
+from support.fulfilment_client import Order, buy, call, expect
+from support.paths import ROOT
 from support.recovery_shop import BOOK, DatabaseServer
-from support.shop_client import sql
+from support.waiting import TIMEOUT_SECONDS
 
 # Renamed fields are allowed, because only the binary encoding is sent and stored.
 BUF_RULES = {

@@ -14,8 +14,11 @@ import time
 
 import pytest
 
-from conftest import ROOT, Platform
-from support.recovery_shop import BIN, BOOK, CATALOGUE, DatabaseServer, SupervisedShop, http, sql, wait_for
+from support.database import sql_rows
+from support.paths import BIN, ROOT
+from support.platforms import Platform, read_endpoints
+from support.recovery_shop import BOOK, CATALOGUE, DatabaseServer, SupervisedShop, http
+from support.waiting import wait_for
 
 PROGRAMS = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb")).parent
 ROOT_USER = os.geteuid() == 0
@@ -41,8 +44,8 @@ class SmallServer:
                 "CREATE DATABASE shop OWNER shop",
                 "GRANT pg_read_all_stats TO shop WITH ADMIN OPTION",
             ):
-                sql(self.admin.removesuffix("shop"), statement)
-            sql(self.admin, "CREATE EXTENSION vector")
+                sql_rows(self.admin.removesuffix("shop"), statement)
+            sql_rows(self.admin, "CREATE EXTENSION vector")
 
     def run(self, program, *arguments, check=True):
         subprocess.run(
@@ -54,7 +57,7 @@ class SmallServer:
         )
 
     def set(self, name, value):
-        sql(self.admin, f"ALTER SYSTEM SET {name} = '{value}'")
+        sql_rows(self.admin, f"ALTER SYSTEM SET {name} = '{value}'")
         self.run("pg_ctl", "reload")
 
     def close(self):
@@ -71,7 +74,9 @@ def shop(tmp_path_factory):
         primary = stack.enter_context(contextlib.closing(SmallServer()))
         standby = stack.enter_context(contextlib.closing(SmallServer(primary)))
         primary.set("synchronous_standby_names", "*")
-        wait_for(lambda: sql(primary.admin, "SELECT sync_state FROM pg_stat_replication") == ["sync"], "the standby")
+        wait_for(
+            lambda: sql_rows(primary.admin, "SELECT sync_state FROM pg_stat_replication") == ["sync"], "the standby"
+        )
         shop = stack.enter_context(contextlib.closing(SupervisedShop(providers)))
         shop.primary, shop.standby = primary, standby
         shop.provider = None  # The sandbox's connections count too.
@@ -83,7 +88,7 @@ def shop(tmp_path_factory):
 
 
 def monitoring(shop, path):
-    address = json.loads((shop.state / "endpoints.json").read_text())["orchestrator_metrics"][0]
+    address = read_endpoints(shop)["orchestrator_metrics"][0]
     return http(f"http://{address}/{path}")
 
 
@@ -136,7 +141,7 @@ def test_backup_status_and_migrate_fit_beside_the_selling_shop(shop):
             )
         )
     assert not re.search("connection slots|too many c", (shop.primary.folder / "log").read_text())
-    assert int(*sql(shop.primary.admin, "SELECT count(*) FROM pg_stat_activity WHERE usename ~ '^shop_'")) <= 15
+    assert int(*sql_rows(shop.primary.admin, "SELECT count(*) FROM pg_stat_activity WHERE usename ~ '^shop_'")) <= 15
 
 
 def test_migration_behind_a_25_second_dump_fails_no_checkout(shop, tmp_path):
@@ -157,7 +162,7 @@ def test_migration_behind_a_25_second_dump_fails_no_checkout(shop, tmp_path):
         dump.stdout.read()
         output = migrate.communicate(timeout=120)[0]
         shop.sell("migrated")
-    sql(shop.database, "DELETE FROM schema_migration WHERE version = 9000")
+    sql_rows(shop.database, "DELETE FROM schema_migration WHERE version = 9000")
     print(output)
     assert migrate.returncode == 0 and "(pg_dump, role shop)" in output and "9000_note.sql" in output
 
@@ -194,14 +199,14 @@ def test_health_names_a_table_lock(shop, table):
     ],
 )
 def test_health_shows_a_revoked_privilege(shop, service, privilege):
-    sql(shop.database, f"REVOKE {privilege} FROM shop_{service}")
+    sql_rows(shop.database, f"REVOKE {privilege} FROM shop_{service}")
     expect_report(shop, "permission denied", checkout_fails=service == "orchestrator")
-    sql(shop.database, f"GRANT {privilege} TO shop_{service}")
+    sql_rows(shop.database, f"GRANT {privilege} TO shop_{service}")
     expect_recovery(shop)
 
 
 def test_health_shows_a_failing_trigger_and_the_shop_still_starts(shop):
-    sql(
+    sql_rows(
         shop.database,
         "CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'on purpose'; END $$;"
         "CREATE TRIGGER fail BEFORE INSERT ON orders.orders FOR EACH ROW EXECUTE FUNCTION fail()",
@@ -210,7 +215,7 @@ def test_health_shows_a_failing_trigger_and_the_shop_still_starts(shop):
     shop.down()
     assert "orders cannot be written" in shop.up()
     assert http(f"{shop.url}/v1/books/{BOOK}").status == 200
-    sql(shop.database, "DROP FUNCTION fail CASCADE")
+    sql_rows(shop.database, "DROP FUNCTION fail CASCADE")
     expect_recovery(shop)
 
 

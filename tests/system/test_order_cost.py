@@ -6,14 +6,15 @@ The tests assert counts, not times. bench/README.md describes the measurements.
 import contextlib
 import datetime
 import json
-import subprocess
 import sys
-import time
 import urllib.request
 
 import pytest
 
-from conftest import ROOT
+from support.paths import ROOT
+from support.platforms import read_endpoints
+from support.shop_client import admin_token
+from support.waiting import wait_for
 
 sys.path.append(str(ROOT / "bench"))
 import history
@@ -74,14 +75,11 @@ def test_benchmark_without_an_accepted_order_fails(shop, capfd, options, error):
 
 
 def sql(shop, statement):
-    return subprocess.check_output([*history.psql_command(shop.state), "-c", statement], text=True).strip()
+    return history.sql(shop.state, statement)
 
 
 def wait_until(shop, condition):
-    deadline = time.monotonic() + 120
-    while sql(shop, f"SELECT {condition}") != "t":
-        assert time.monotonic() < deadline, f"timed out: {condition}"
-        time.sleep(0.2)
+    wait_for(lambda: sql(shop, f"SELECT {condition}") == "t", condition, 120, interval_seconds=0.2)
 
 
 def rows_read(shop):
@@ -120,7 +118,7 @@ def bounded_reads(shop):
 
 
 def get(shop, url):
-    token = (shop.state / "admin.token").read_text().strip()
+    token = admin_token(shop)
     with urllib.request.urlopen(urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})) as response:
         return response.read()
 
@@ -147,7 +145,7 @@ def test_audit_of_recent_orders_reads_few_rows(old_shop):
 
 @pytest.mark.long
 def test_checkout_and_metrics_read_few_rows(old_shop):
-    endpoints = json.loads((old_shop.state / "endpoints.json").read_text())
+    endpoints = read_endpoints(old_shop)
     with bounded_reads(old_shop):
         old_shop.run("bench", "checkout", "--rate", 20, "--seconds", 5)
         for address in endpoints["orchestrator_metrics"] + [each["metrics"] for each in endpoints["services"].values()]:

@@ -2,8 +2,8 @@
 
 import pytest
 
-from conftest import temporary_platform
 from support.browser_tests import PAGES, needs_playwright, run_browser_tests
+from support.platforms import temporary_platform
 
 
 def pytest_generate_tests(metafunc):

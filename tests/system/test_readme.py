@@ -4,18 +4,14 @@ import json
 import re
 import shutil
 import subprocess
-import time
 import urllib.request
 
-from conftest import ROOT
+from support.documents import readme_order_command
+from support.paths import ROOT
+from support.platforms import read_endpoints
+from support.waiting import wait_for
 
 POLICY = ROOT / "data" / "failure_policy.json"
-
-
-def readme_order_command(url):
-    blocks = re.findall(r"^```sh\n(.*?)^```", (ROOT / "README.md").read_text(), re.DOTALL | re.MULTILINE)
-    (command,) = [block for block in blocks if "v1/checkout" in block]
-    return command.replace("http://localhost:8080", url)
 
 
 def place_readme_order(platform):
@@ -29,7 +25,7 @@ def place_readme_order(platform):
 
 def check_metrics(platform):
     """Checks the metrics of every process with `promtool check metrics`."""
-    endpoints = json.loads((platform.state / "endpoints.json").read_text())
+    endpoints = read_endpoints(platform)
     addresses = endpoints["orchestrator_metrics"] + [service["metrics"] for service in endpoints["services"].values()]
     urls = [f"http://{address}" for address in addresses]
     assert len(urls) == 9
@@ -72,9 +68,10 @@ def test_policy_file_and_breaker_override_survive_a_restart(platform):
 
     # The file is still watched: an invalid edit is reported, and orders continue.
     policy.write_text("{")
-    deadline = time.monotonic() + 30
-    while not re.search(r"orchestrator is degraded: .*mine\.json", platform.run("status", check=False)):
-        assert time.monotonic() < deadline, "status does not report the invalid policy"
+    wait_for(
+        lambda: re.search(r"orchestrator is degraded: .*mine\.json", platform.run("status", check=False)),
+        "status to report the invalid policy",
+    )
     place_readme_order(platform)
 
 

@@ -14,6 +14,7 @@ import types
 
 import pytest
 
+from support.database import sql_rows
 from support.fulfilment_client import Order, expect
 from support.recovery_shop import (
     CATALOGUE,
@@ -24,9 +25,8 @@ from support.recovery_shop import (
     copy,
     http,
     runbook_blocks,
-    sql,
-    wait_for,
 )
+from support.waiting import wait_for
 
 long = pytest.mark.long
 
@@ -207,7 +207,7 @@ def test_old_state_folder_is_detected_from_the_provider(shop):
 @long
 def test_old_database_with_payment_intents_ends_with_no_open_hold_and_names_the_lost_orders(shop):
     def intents():
-        return dict(row.split("|") for row in sql(shop.provider, "SELECT order_id, status FROM sandbox.intent"))
+        return dict(row.split("|") for row in sql_rows(shop.provider, "SELECT order_id, status FROM sandbox.intent"))
 
     shop.up()
     passed, post_passed = shop.pay("passed", "threeDSecure2Required")
@@ -230,7 +230,9 @@ def test_old_database_with_payment_intents_ends_with_no_open_hold_and_names_the_
     shop.wait_until_closed("database_older", "provider_ahead")
     shop.run("reconcile", "--yes")
     wait_for(
-        lambda: sql(shop.database, f"SELECT state FROM orders.orders WHERE order_id = '{canceled}'") == ["rejected"],
+        lambda: (
+            sql_rows(shop.database, f"SELECT state FROM orders.orders WHERE order_id = '{canceled}'") == ["rejected"]
+        ),
         "the end of the canceled order",
         seconds=60,
     )
@@ -295,10 +297,14 @@ def test_reconcile_killed_in_its_transaction_keeps_checkout_closed_and_can_be_re
 
     with subprocess.Popen(["psql", manual.database, "-Xq"], stdin=subprocess.PIPE, text=True) as blocker:
         print("BEGIN; LOCK orders.lost_order IN EXCLUSIVE MODE;", file=blocker.stdin, flush=True)
-        wait_for(lambda: sql(manual.database, f"SELECT EXISTS ({locks} mode = 'ExclusiveLock')") == ["t"], "the lock")
+        wait_for(
+            lambda: sql_rows(manual.database, f"SELECT EXISTS ({locks} mode = 'ExclusiveLock')") == ["t"], "the lock"
+        )
         with subprocess.Popen(manual.command("reconcile", "--yes")) as reconcile:
             try:
-                wait_for(lambda: sql(manual.database, f"SELECT EXISTS ({locks} NOT granted)") == ["t"], "reconcile")
+                wait_for(
+                    lambda: sql_rows(manual.database, f"SELECT EXISTS ({locks} NOT granted)") == ["t"], "reconcile"
+                )
             finally:
                 reconcile.kill()
 
@@ -394,7 +400,7 @@ def test_restore_keeps_earlier_refunds_and_reports_later_ones_without_sending_th
     restored = shipped.fulfilment()
     assert (restored["shipments"], restored["refunds"][:1]) == (backed_up["shipments"], backed_up["refunds"])
     assert canceled.fulfilment()["status"] == "canceled"
-    assert sql(shop.provider, "SELECT count(*) FROM sandbox.published_refunds") == ["3"]
+    assert sql_rows(shop.provider, "SELECT count(*) FROM sandbox.published_refunds") == ["3"]
     shop.verify()
     assert not shop.json("reconcile", "--dry-run")["differing_refunds"]
 
@@ -637,7 +643,7 @@ def test_damaged_member_does_not_elect_a_member_that_lacks_accepted_orders(manua
     # An old copy is recognised once the database has the member's later progress.
     last = max(member["applied"] for member in manual.cluster()["members"])
     wait_for(
-        lambda: sql(manual.database, f"SELECT id FROM executor.member WHERE id = 2 AND applied_index >= {last}"),
+        lambda: sql_rows(manual.database, f"SELECT id FROM executor.member WHERE id = 2 AND applied_index >= {last}"),
         "the progress of member 2",
     )
     manual.kill(1, 2)
@@ -781,8 +787,10 @@ def test_wrong_fencing_token_stops_execution_until_reconcile(shop, token):
     shop.buy("b")
     shop.run("breakers", "open", "payment/execution", "--reason", "test")
     shop.resume_execution()
-    wait_for(lambda: sql(shop.database, "SELECT 1 FROM inventory.participant WHERE state = 'prepared'"), "the hold")
-    sql(
+    wait_for(
+        lambda: sql_rows(shop.database, "SELECT 1 FROM inventory.participant WHERE state = 'prepared'"), "the hold"
+    )
+    sql_rows(
         shop.database,
         f"""
         UPDATE inventory.fencing_token SET highest = {token};
@@ -849,7 +857,9 @@ def test_leaked_keys_are_replaced_without_a_restart(shop):
 def test_folder_with_other_schema_files_is_refused_unchanged_and_its_catalogue_moves_to_a_new_shop(shop, server):
     shop.up()
     shop.sell("a")
-    sql(shop.database, "SELECT inventory.import_stock('{bk_0001}', '{3}'); UPDATE schema_migration SET checksum = 'x'")
+    sql_rows(
+        shop.database, "SELECT inventory.import_stock('{bk_0001}', '{3}'); UPDATE schema_migration SET checksum = 'x'"
+    )
     catalogue = shop.run("export")
     for command in (["import", "data/catalogue.csv"], ["tokens", "list"], ["reconcile"]):
         assert "the database was made with other schema files" in shop.run(*command, exits=(1,))

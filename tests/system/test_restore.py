@@ -5,8 +5,10 @@ import subprocess
 
 import pytest
 
-from support.recovery_shop import SupervisedShop, copy, sql, wait_for
+from support.database import sql_rows
+from support.recovery_shop import SupervisedShop, copy
 from support.repository_shop import RepositoryShop, Sales, verify_loss
+from support.waiting import wait_for
 from test_recovery import server, session_server, template  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.long
@@ -37,7 +39,7 @@ def contents(folder):
 
 
 def now(shop, zone="UTC"):
-    return sql(shop.database, f"SET timezone = '{zone}'; SELECT now()")[0]
+    return sql_rows(shop.database, f"SET timezone = '{zone}'; SELECT now()")[0]
 
 
 def test_dead_disk_loses_at_most_a_minute_of_orders_and_lists_each(shop):
@@ -115,7 +117,7 @@ def test_drill_does_not_affect_the_selling_original_and_cannot_take_over_beside_
             status = drill.run("status", exits=(1,))
             assert "checkout is closed: this shop is a restore drill" in status and "lost" not in status
             assert "drill" in drill.run("reconcile", "--yes", exits=(1,))
-            assert sql(drill.database, "SHOW archive_mode") == ["off"]
+            assert sql_rows(drill.database, "SHOW archive_mode") == ["off"]
     finally:
         drill.close()
     assert not sales.failed
@@ -135,7 +137,7 @@ def test_bad_input_and_damage_change_nothing(shop):
         shop.sell(buyer)
         shop.archive()
         if buyer == "a":
-            (middle,) = sql(shop.database, "SELECT pg_walfile_name(pg_current_wal_lsn() + 1)")
+            (middle,) = sql_rows(shop.database, "SELECT pg_walfile_name(pg_current_wal_lsn() + 1)")
     shop.destroy()
     intact = shop.folder / "intact"
     copy(shop.repository, intact)
@@ -151,7 +153,7 @@ def test_bad_input_and_damage_change_nothing(shop):
     assert "offset from UTC" in refusal("--time", "2026-01-01 12:00", exits=(64,))
     assert "before the oldest base backup" in refusal("--time", "2020-01-01T12:00Z")
     assert "in the future" in refusal("--time", "2999-01-01T12:00Z")
-    assert "WAL ends before --time; pass --time 2" in refusal("--time", sql(shop.provider, "SELECT now()")[0])
+    assert "WAL ends before --time; pass --time 2" in refusal("--time", sql_rows(shop.provider, "SELECT now()")[0])
     passphrase = shop.passphrase.read_text()
     shop.passphrase.write_text("not the passphrase of this repository")
     assert "passphrase" in refusal()

@@ -8,7 +8,9 @@ import uuid
 
 import pytest
 
-from conftest import ROOT, pinned_packages
+from support.installation import pinned_packages
+from support.paths import ROOT
+from support.shop_client import admin_token
 
 HERE = ROOT / "tests" / "system"
 
@@ -33,7 +35,7 @@ def test_responses_match_the_document_and_no_process_crashes(schemathesis, platf
     url = f"http://127.0.0.1:{platform.port}"
     environment = {
         "CUSTOMER_TOKEN": new_customer_token(url),
-        "OPERATOR_TOKEN": (platform.state / "admin.token").read_text().strip(),
+        "OPERATOR_TOKEN": admin_token(platform),
         "SCHEMATHESIS_HOOKS": "schemathesis_checks",
         "PYTHONPATH": str(HERE),
         "PYTHONDONTWRITEBYTECODE": "1",

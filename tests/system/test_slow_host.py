@@ -16,7 +16,11 @@ import time
 
 import pytest
 
-from support.recovery_shop import BIN, CATALOGUE, checkout_request, http, sql, wait_for
+from support.database import sql_rows
+from support.paths import BIN
+from support.platforms import read_endpoints
+from support.recovery_shop import CATALOGUE, checkout_request, http
+from support.waiting import wait_for
 
 EXECUTORS = ("executor", "executor-2", "executor-3")
 JSON = {"Content-Type": "application/json"}
@@ -35,7 +39,7 @@ class SlowShop:
         platform.up()
         (platform.state / "books.csv").write_text(CATALOGUE)
         platform.run("import", platform.state / "books.csv")
-        self.endpoints = json.loads((platform.state / "endpoints.json").read_text())
+        self.endpoints = read_endpoints(platform)
         cart = {"items": checkout_request("")["items"], "shipping_address": {"country": "EE"}}
         self.total = json.loads(http(f"{platform.url}/v1/quotes", cart, JSON).body)["totals"]["grand"]
         wait_for(lambda: json.loads(platform.run("status", "--json", check=False))["healthy"], "all members")
@@ -64,7 +68,9 @@ class SlowShop:
         os.kill(next(service["pid"] for service in services if service["name"] == name), signal.SIGKILL)
 
     def completed(self):
-        return int(sql(self.endpoints["database"], "SELECT count(*) FROM orders.orders WHERE state = 'completed'")[0])
+        return int(
+            sql_rows(self.endpoints["database"], "SELECT count(*) FROM orders.orders WHERE state = 'completed'")[0]
+        )
 
     def buy(self):
         """Sends one checkout with a payment method, and does not retry it."""
@@ -214,7 +220,7 @@ def test_leader_on_a_normal_disk_is_replaced_within_a_second(slow_shop):
     slow_shop.sell(rate=4, seconds=3)
     term = slow_shop.term()
     slow_shop.kill(slow_shop.leader())
-    wait_for(lambda: slow_shop.term() > term and slow_shop.leader(), "a new leader", seconds=1)
+    wait_for(lambda: slow_shop.term() > term and slow_shop.leader(), "a new leader", seconds=1, interval_seconds=0.05)
     slow_shop.check_all_orders_complete()
 
 

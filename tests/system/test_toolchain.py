@@ -15,10 +15,10 @@ import time
 
 import pytest
 
-from conftest import ROOT
-from postgres.servers import free_port
 from support import debian_root
-from test_readme import readme_order_command
+from support.documents import readme_order_command
+from support.paths import ROOT
+from support.ports import free_port
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="creating a root file system needs root")
 

@@ -8,6 +8,7 @@ phase. Checks that the format version rises only after the last member is upgrad
 from then on, that all state hashes match, and that the audit passes.
 """
 
+import functools
 import json
 import os
 import pathlib
@@ -17,22 +18,19 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
 import urllib.request
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+from support import waiting
+
 TIMEOUT_S = 90
-POLL_INTERVAL_S = 0.1
 ORDERS_PER_SECOND = 20
 LOAD_RUN_S = 15  # each run then waits for its orders to finish before the next one starts
 
 
-class Failed(Exception):
-    pass
-
-
 def expect(condition, message):
     if not condition:
-        raise Failed(message)
+        raise AssertionError(message)
 
 
 class Platform:
@@ -70,7 +68,7 @@ class Platform:
             except OSError:
                 return False
 
-        wait_for(is_ready, "the platform did not start")
+        wait_for(is_ready, "the platform to start")
 
     def install(self, version):
         """Replaces the executor binary for future starts. Running members are unaffected."""
@@ -94,7 +92,7 @@ class Platform:
         self.versions[member] = version
         pid = self.process(member)["pid"]
         os.kill(pid, signal.SIGKILL)
-        wait_for(lambda: self.process(member)["pid"] != pid, f"member {member} was not restarted")
+        wait_for(lambda: self.process(member)["pid"] != pid, f"member {member} to restart")
 
     def replace(self, member, version):
         self.kill(member, version)
@@ -105,16 +103,16 @@ class Platform:
         return row.get("role") in ("leader", "follower") and not row["problem"]
 
     def wait_healthy(self, member):
-        wait_for(lambda: self.is_healthy_voter(member), f"member {member} did not recover")
+        wait_for(lambda: self.is_healthy_voter(member), f"member {member} to recover")
 
     def kill_leader(self):
-        wait_for(lambda: self.cluster_status().get("leader"), "the cluster has no leader")
+        wait_for(lambda: self.cluster_status().get("leader"), "a leader")
         leader = self.cluster_status()["leader"]
         print(f"  killing the leader, member {leader}", flush=True)
         self.replace(leader, self.versions[leader])
 
     def format(self):
-        wait_for(lambda: self.cluster_status().get("format"), "the cluster has no leader")
+        wait_for(lambda: self.cluster_status().get("format"), "a leader")
         return self.cluster_status()["format"]
 
     def states_are_equal(self):
@@ -163,18 +161,12 @@ class LoadGenerator(threading.Thread):
         self.join()
 
 
-def wait_for(condition, error):
-    until = time.monotonic() + TIMEOUT_S
-    while time.monotonic() < until:
-        if condition():
-            return
-        time.sleep(POLL_INTERVAL_S)
-    raise Failed(error)
+wait_for = functools.partial(waiting.wait_for, seconds=TIMEOUT_S)
 
 
 def upgrade(platform):
     def phase(text):
-        return print(text, flush=True)
+        print(text, flush=True)
 
     old = platform.format()
     phase(f"all members run the current version: format {old}")
@@ -183,7 +175,7 @@ def upgrade(platform):
         phase(f"upgrading member {member}")
         platform.replace(member, "next")
         platform.kill_leader()
-        wait_for(platform.states_are_equal, "the versions have different states")
+        wait_for(platform.states_are_equal, "equal states of the versions")
         expect(platform.format() == old, "the format rose before member 1 could read it")
     phase("downgrading and upgrading member 3 again")
     platform.replace(3, "this")
@@ -192,7 +184,7 @@ def upgrade(platform):
 
     phase("upgrading member 1")
     platform.replace(1, "next")
-    wait_for(lambda: platform.format() == old + 1, "the format did not rise")
+    wait_for(lambda: platform.format() == old + 1, "the format to rise")
     phase(f"format {old + 1}")
     platform.kill_leader()
     expect(platform.format() == old + 1, "the format was lowered")
@@ -203,14 +195,14 @@ def upgrade(platform):
     log = platform.state / "logs"
     wait_for(
         lambda: any(expected_error in file.read_text(errors="replace") for file in log.glob("executor-2*")),
-        f"member 2 did not log '{expected_error}…'",
+        f"member 2 to log '{expected_error}…'",
     )
     expect(platform.row(2).get("role") != "leader", "the downgraded member became leader")
     platform.install("next")
     if platform.row(2).get("role") != "unreachable":  # still running, but not participating
         platform.kill(2, "next")
     platform.wait_healthy(2)
-    wait_for(platform.states_are_equal, "the states differ")
+    wait_for(platform.states_are_equal, "equal states")
 
 
 def main(binaries, ahead, *options):
@@ -224,9 +216,9 @@ def main(binaries, ahead, *options):
         expect(not load.error, load.error)
         expect(load.accepted > 100, f"only {load.accepted} orders were accepted")
         print(platform.run("bookstore", "audit", "--wait", str(TIMEOUT_S)), end="")
-        wait_for(platform.states_are_equal, "the states differ")
+        wait_for(platform.states_are_equal, "equal states")
         print(f"{load.accepted} orders were accepted during the upgrade, and all reached a final state")
-    except Failed as failure:
+    except AssertionError as failure:
         print(f"rolling_upgrade: {failure}; the folder {platform.folder} stays", file=sys.stderr)
         return 1
     finally:

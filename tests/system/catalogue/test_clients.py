@@ -11,9 +11,10 @@ import uuid
 
 import pytest
 
-from conftest import ROOT, pinned_packages
-from ranking.test_fraud_api import import_model
+from support.fraud_model import import_model
 from support.fulfilment_client import running_shop
+from support.installation import pinned_packages
+from support.paths import ROOT
 from support.shop_client import admin_token
 from support.stripe_doubles import localstripe
 from support.stripe_shop import WEBHOOK_SECRET, stripe_shop

@@ -1,8 +1,9 @@
 """A cover upload is atomic."""
 
-from conftest import ROOT
+from support.database import sql
 from support.interrupted_write import crash_after_write
-from support.shop_client import admin_token, request, sql
+from support.paths import ROOT
+from support.shop_client import admin_token, request
 
 IMAGE = (ROOT / "docs/images/console-order.png").read_bytes()
 STORED = """SELECT length(bytes), protected_fields, book.revision

@@ -9,8 +9,10 @@ import uuid
 import pytest
 
 import onix_feed
-from conftest import ROOT, bookstore_command
-from support.recovery_shop import BOOK, checkout_request, http, wait_for
+from support.paths import BIN
+from support.platforms import bookstore_command
+from support.recovery_shop import BOOK, checkout_request, http
+from support.waiting import wait_for
 
 
 def run(shop, *arguments, **options):
@@ -85,7 +87,7 @@ def test_large_feed_imports_in_200_mb_while_the_shop_sells(shop, tmp_path):
     onix_feed.write_feed(file, products, damaged=[damaged])
     # Without --model, the suggestions service computes the vectors afterwards.
     command = [
-        ROOT / "build/release/bin/bookstore",
+        BIN / "bookstore",
         "import",
         file,
         "--currency",

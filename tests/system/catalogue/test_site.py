@@ -7,10 +7,12 @@ from xml.etree import ElementTree
 
 import pytest
 
-from conftest import ROOT, bookstore_command, temporary_platform
 from support.browser_tests import needs_playwright, run_browser_tests
+from support.database import sql
 from support.nginx_proxy import running_proxy
-from support.shop_client import admin_token, request, sql
+from support.paths import ROOT
+from support.platforms import bookstore_command, temporary_platform
+from support.shop_client import admin_token, request
 
 NAME = 'Quill & "Söhne"'
 PUBLIC_URL = "https://example.com/shop"
@@ -97,7 +99,7 @@ def test_shop_and_console_work_in_a_browser_below_the_sub_path(shop, proxy):
 def locations(shop, url):
     assert url.startswith(PUBLIC_URL)
     response = request(shop, "GET", url.removeprefix("https://example.com"))
-    assert response.status == 200
+    assert response.status == 200, repr(response)
     return [
         each.text
         for each in ElementTree.fromstring(response.text).iter("{http://www.sitemaps.org/schemas/sitemap/0.9}loc")

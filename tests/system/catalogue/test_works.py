@@ -4,7 +4,8 @@ import urllib.parse
 
 import pytest
 
-from support.shop_client import checkout, checkout_body, finished_order, request, wait_for
+from support.shop_client import checkout, checkout_body, finished_order, request
+from support.waiting import wait_for
 
 BOOKS = """id,isbn13,title,authors,binding,condition,price,stock,year,sales_rank,staff_pick,embargo_date,other_titles
 hard,9780306406157,The Salt Meadow,Ida Falk,hardcover,new,30,0,2025,,yes,,

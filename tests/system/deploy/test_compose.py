@@ -5,6 +5,7 @@ one client share a shop and run in order.
 """
 
 import contextlib
+import functools
 import json
 import os
 import re
@@ -12,17 +13,18 @@ import shutil
 import signal
 import subprocess
 import threading
-import time
 
 import pytest
 
-from conftest import ROOT, pinned_packages
-from support import images, own_shop
+from support import images, own_shop, waiting
+from support.documents import code_blocks
 from support.images import podman
+from support.installation import install_conda, pinned_packages
+from support.paths import ROOT
 
 pytestmark = pytest.mark.skipif(bool(images.unavailable_reason()), reason=str(images.unavailable_reason()))
 
-BLOCKS = re.findall(r"^```sh\n(.*?)^```", (ROOT / "docs/deploy/compose.md").read_text(), re.DOTALL | re.MULTILINE)
+BLOCKS = code_blocks((ROOT / "docs/deploy/compose.md").read_text(), "sh")
 (DOCKER_UP, PODMAN_UP, BUY, ARP_NOTIFY, INSPECT, TOKEN_AND_IMPORT, DUMP, RENEW, TRUST_PROXY, DOWN, DELETE) = BLOCKS
 PROJECT = "bookstore"
 FILES = ["compose.yaml", "compose.settings.yaml", "compose.stripe.yaml", "compose.mail.yaml"]
@@ -39,29 +41,11 @@ def docker_compose():
     if not (folder / "bin" / "docker-compose").exists():
         if not shutil.which("micromamba"):
             pytest.skip("Docker Compose is installed with micromamba, which is missing")
-        subprocess.run(
-            [
-                "micromamba",
-                "create",
-                "--quiet",
-                "--yes",
-                "--prefix",
-                folder,
-                "--channel",
-                "conda-forge",
-                "docker-compose=5.5.1",
-            ],
-            check=True,
-        )
+        install_conda(folder, "docker-compose=5.5.1")
     return folder / "bin" / "docker-compose"
 
 
-def wait_for(description, condition):
-    deadline = time.monotonic() + 300
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"timed out: {description}"
-        time.sleep(0.5)
-    return result
+wait_for = functools.partial(waiting.wait_for, seconds=300, interval_seconds=0.5)
 
 
 def containers():
@@ -109,7 +93,7 @@ class Shop:
 
     def inspect_and_audit(self):
         """Retries, because a purchase can succeed before every executor responds."""
-        wait_for("a complete audit without violations", lambda: self._execute(INSPECT).returncode == 0)
+        wait_for(lambda: self._execute(INSPECT).returncode == 0, "a complete audit without violations")
 
     def get(self, path, options=""):
         return self.run(f"curl --silent --max-time 30 {options} 'http://localhost:8080{path}'", check=False)
@@ -162,7 +146,7 @@ def docker_api(shop):
     with background(
         [*shop.enter, "podman", "system", "service", "--time=0", shop.environment["DOCKER_HOST"]], env=shop.environment
     ):
-        wait_for("the API socket", (images.RUN / "api.sock").exists)
+        wait_for((images.RUN / "api.sock").exists, "the API socket")
         threading.Thread(target=check_health, daemon=True).start()
         try:
             yield
@@ -246,10 +230,10 @@ def test_services_are_confined_and_have_only_their_own_secrets_and_database_role
         f"bookstore_{role}" for role in ("orchestrator", "executor", "inventory", "payment", "fraud", "suggestions")
     }
     wait_for(
-        "each service is connected with its own role",
         lambda: (
             roles == set(compose.query("SELECT DISTINCT usename FROM pg_stat_activity WHERE client_addr IS NOT NULL"))
         ),
+        "each service to connect with its own role",
     )
 
 
@@ -263,8 +247,8 @@ def test_operator_commands_succeed(compose):
         assert compose.query("SELECT title FROM catalogue.book WHERE book_id = 'own-1'") == [title]
     compose.run(token)
     wait_for(
-        "the orchestrator accepts the new token",
         lambda: "payment" in compose.get("/admin/v1/breakers", '--header "Authorization: Bearer $(cat ada.token)"'),
+        "the orchestrator to accept the new token",
     )
 
     compose.run(DUMP)
@@ -289,7 +273,7 @@ def test_killed_services_are_restarted_and_sales_resume(compose):
     for pid in killed.values():
         os.kill(pid, signal.SIGKILL)
     for name, pid in killed.items():
-        wait_for(f"restart of {name}", lambda: containers()[name]["State"]["Pid"] not in (0, pid))
+        wait_for(lambda: containers()[name]["State"]["Pid"] not in (0, pid), f"the restart of {name}")
     compose.run(BUY)
 
 

@@ -1,10 +1,10 @@
 """Runs the queries of the Grafana dashboard against Prometheus, and the command of the sizing guide."""
 
 import contextlib
+import functools
 import json
 import math
 import re
-import socket
 import subprocess
 import time
 import urllib.error
@@ -14,7 +14,11 @@ import urllib.request
 import pytest
 import yaml
 
-from conftest import ROOT
+from support import waiting
+from support.documents import code_blocks
+from support.paths import ROOT
+from support.platforms import read_endpoints
+from support.ports import free_port
 
 DASHBOARD = json.loads((ROOT / "deploy" / "grafana" / "bookstore.json").read_text())
 QUERIES = [(panel["title"], target["expr"]) for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
@@ -41,12 +45,8 @@ DEFAULT_PORTS = {
 }
 
 
-def code_blocks(page, language):
-    return re.findall(rf"^```{language}\n(.*?)^```", (ROOT / "docs" / page).read_text(), re.DOTALL | re.MULTILINE)
-
-
 def documented_jobs(page):
-    (block,) = [block for block in code_blocks(page, "yaml") if "scrape_configs" in block]
+    (block,) = [block for block in code_blocks((ROOT / "docs" / page).read_text(), "yaml") if "scrape_configs" in block]
     return yaml.safe_load(block)["scrape_configs"]
 
 
@@ -81,12 +81,7 @@ def kubernetes_jobs(addresses):
     return [job]
 
 
-def wait_for(what, attempt):
-    deadline = time.monotonic() + 120
-    while not (result := attempt()):
-        assert time.monotonic() < deadline, f"timed out waiting for {what}"
-        time.sleep(0.2)
-    return result
+wait_for = functools.partial(waiting.wait_for, seconds=120, interval_seconds=0.2)
 
 
 class Prometheus:
@@ -94,7 +89,7 @@ class Prometheus:
 
     def __init__(self, folder, jobs, cleanup):
         self.started = time.time()
-        self.address = self._free_address()
+        self.address = f"127.0.0.1:{free_port()}"
         other = {"job_name": "prometheus", "static_configs": [{"targets": [self.address]}]}
         (folder / "config.yml").write_text(
             yaml.safe_dump({"global": {"scrape_interval": "1s"}, "scrape_configs": [*jobs, other]})
@@ -112,12 +107,7 @@ class Prometheus:
         )
         cleanup.callback(server.wait)
         cleanup.callback(server.kill)
-        wait_for("Prometheus", lambda: self._is_ready(server))
-
-    @staticmethod
-    def _free_address():
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            return f"127.0.0.1:{probe.getsockname()[1]}"
+        wait_for(lambda: self._is_ready(server), "Prometheus")
 
     def _is_ready(self, server):
         assert server.poll() is None, "Prometheus has exited"
@@ -152,7 +142,7 @@ def interpolate(query, **variables):
 @pytest.fixture(scope="module")
 def servers(shop, tmp_path_factory):
     """One Prometheus for each kind of labels. Both have scraped the shop before, during and after a load."""
-    endpoints = json.loads((shop.state / "endpoints.json").read_text())
+    endpoints = read_endpoints(shop)
     addresses = {name: service["metrics"] for name, service in endpoints["services"].items()}
     (addresses["orchestrator"],) = endpoints["orchestrator_metrics"]
     with contextlib.ExitStack() as cleanup:
@@ -161,15 +151,15 @@ def servers(shop, tmp_path_factory):
             for name, jobs in (("static", static_jobs), ("kubernetes", kubernetes_jobs))
         }
         for server in servers.values():
-            wait_for("all targets", lambda: server.value("sum(up)") == len(addresses) + 1)
+            wait_for(lambda: server.value("sum(up)") == len(addresses) + 1, "all targets")
         report = shop.json("bench", "checkout", "--rate", 20, "--seconds", 5, "--warm-up", 0)
         completed = report["outcomes"]["completed"]
         for server in servers.values():
             wait_for(
-                f"{completed} completed orders",
                 lambda: (
                     completed <= (server.value('sum(bookstore_executor_orders_finished_total{state="completed"})') or 0)
                 ),
+                f"{completed} completed orders",
             )
         yield servers
 
@@ -181,7 +171,7 @@ def prometheus(request, servers):
 
 # This test comes first, so that it does not share the host with the platform of the others.
 def test_sizing_command_reports_every_figure_of_the_guide():
-    (command,) = code_blocks("deploy/sizing.md", "sh")
+    (command,) = code_blocks((ROOT / "docs/deploy/sizing.md").read_text(), "sh")
     report = subprocess.check_output(["bash", "-ec", command], cwd=ROOT, text=True)
     print(report)
     for row in (

@@ -3,6 +3,7 @@
 The tests share one machine and run in order. It has no network: its packages are downloaded before it boots.
 """
 
+import functools
 import os
 import pathlib
 import re
@@ -10,12 +11,12 @@ import shutil
 import signal
 import subprocess
 import tempfile
-import time
 
 import pytest
 
-from conftest import ROOT
-from support import debian_root
+from support import debian_root, waiting
+from support.documents import code_blocks
+from support.paths import ROOT
 
 CACHE = ROOT / ".cache" / "debian"
 ROLES = ["orchestrator", "verification", "fraud", "suggestions", "inventory", "payment", "executor"]
@@ -25,8 +26,8 @@ OPERATOR = ". /etc/bookstore/operator.sh; "
 # Tenths on the scale of `systemd-analyze security`, from 0 (best) to 10. A unit without a sandbox has 9.6.
 EXPOSURE_MAX = 15
 
-BUILD, INSTALL, START, BUY, INSPECT, CONFIGURE, BACK_UP, RESTORE, PURGE = re.findall(
-    r"^```sh\n(.*?)^```", (ROOT / "docs/deploy/debian.md").read_text(), re.DOTALL | re.MULTILINE
+BUILD, INSTALL, START, BUY, INSPECT, CONFIGURE, BACK_UP, RESTORE, PURGE = code_blocks(
+    (ROOT / "docs/deploy/debian.md").read_text(), "sh"
 )
 
 
@@ -34,12 +35,7 @@ def output(*command):
     return subprocess.check_output(list(map(str, command)), text=True)
 
 
-def wait_for(condition, description):
-    deadline = time.monotonic() + 180
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"timed out waiting for {description}"
-        time.sleep(0.3)
-    return result
+wait_for = functools.partial(waiting.wait_for, seconds=180, interval_seconds=0.3)
 
 
 def clean_root():

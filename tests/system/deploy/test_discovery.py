@@ -11,7 +11,10 @@ import time
 
 import pytest
 
-from support.recovery_shop import BIN, DatabaseServer, ManualShop, http, sql, wait_for
+from support.database import sql_rows
+from support.paths import BIN
+from support.recovery_shop import DatabaseServer, ManualShop, http
+from support.waiting import wait_for
 
 SERVICES = tuple(ManualShop.SERVICES)
 # The method by which a replica's share of the calls is measured.
@@ -195,7 +198,9 @@ class ReplicatedShop(ManualShop):
                 thread.join()
 
     def wait_until_cleaned_up(self):
-        wait_for(lambda: sql(self.database, "SELECT count(*) FROM orders.cleanup_pending") == ["0"], "the cleanup", 90)
+        wait_for(
+            lambda: sql_rows(self.database, "SELECT count(*) FROM orders.cleanup_pending") == ["0"], "the cleanup", 90
+        )
 
 
 @pytest.fixture(scope="module")

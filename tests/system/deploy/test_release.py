@@ -6,10 +6,10 @@ import subprocess
 
 import pytest
 
-from conftest import ROOT
 from support import images
 from support.images import VERSION
-from support.recovery_shop import wait_for
+from support.paths import ROOT
+from support.waiting import wait_for
 
 RELEASE, PINNED = ROOT / "tools/release.sh", ROOT / "tools/pinned.sh"
 

@@ -10,14 +10,17 @@ import pathlib
 import re
 import shlex
 import shutil
-import socket
 import subprocess
 import tempfile
 
 import pytest
 
-from conftest import ROOT, run_bookstore
-from support.recovery_shop import http, sql, wait_for
+from support.database import sql_rows
+from support.paths import ROOT
+from support.platforms import run_bookstore
+from support.ports import free_port
+from support.recovery_shop import http
+from support.waiting import wait_for
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="needs root to change the user and the mounts")
 
@@ -40,11 +43,6 @@ def guide_commands(heading, host=APP):
 
 def exported(commands):
     return dict(word.split("=", 1) for line in commands if line.startswith("export ") for word in shlex.split(line)[1:])
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        return free.getsockname()[1]
 
 
 class Installation:
@@ -163,7 +161,7 @@ class Installation:
         return f"host={self.home}/postgres port=15432 user=postgres dbname={database}"
 
     def sql(self, statement, database="bookstore"):
-        return sql(self.conninfo(database), statement)
+        return sql_rows(self.conninfo(database), statement)
 
     def close(self):
         for name, (process, _) in self.services.items():

@@ -18,9 +18,13 @@ import uuid
 
 import pytest
 
-from conftest import ROOT, pinned_packages, temporary_platform
 from support import recovery_shop
-from support.recovery_shop import wait_for
+from support.documents import code_blocks
+from support.installation import pinned_packages
+from support.paths import BIN, ROOT
+from support.platforms import bookstore_command, temporary_platform
+from support.shop_client import with_check_digit
+from support.waiting import wait_for
 
 HERE = ROOT / "tests" / "system" / "deploy"
 LOST_AUTHORISATION_CARD = "400000990100001"  # The sandbox loses the first request. Lacks the check digit.
@@ -132,8 +136,7 @@ def buy(platform, headers=None, card=None):
     body = recovery_shop.checkout_request(uuid.uuid4().hex)
     body["items"][0]["book_id"] = "bk_traces"
     if card:
-        checksum = sum(sum(divmod(int(digit) * (2 - i % 2), 10)) for i, digit in enumerate(card))
-        body["card"]["number"] = f"{card}{-checksum % 10}"
+        body["card"]["number"] = with_check_digit(card)
     key = str(uuid.uuid4())
     request = urllib.request.Request(
         f"{platform.url}/v1/checkout",
@@ -310,7 +313,7 @@ class TestEveryTraceSampled:
         port = old["service.instance.id"].rsplit(":", 1)[1]
         [leader] = [service for service in services if re.search(rf"(:{port}|/{port}/grpc)$", service["address"])]
         os.kill(leader["pid"], signal.SIGKILL)
-        release = recovery_shop.bookstore_command() + ["breakers", "release", "inventory/execution"]
+        release = bookstore_command() + ["breakers", "release", "inventory/execution"]
         wait_for(lambda: subprocess.run([*release, "--state", platform.state]).returncode == 0, "the release")
         spans = collector.wait_for_tree(purchase.trace, SUBMITTED, EXECUTED)
         terms = {span["attributes"]["bookstore.raft.term"] for span in spans if span["name"].endswith("/Commit")}
@@ -320,11 +323,9 @@ class TestEveryTraceSampled:
 def test_guide_samples_a_tenth_whatever_the_client_sends_and_flushes_at_shutdown(platform, decoder, monkeypatch):
     collector = Collector(decoder)
     section = (ROOT / "docs" / "deploy" / "observability.md").read_text().split("\n## Traces\n")[1]
-    [block] = re.findall(r"^```sh\n(.*?)^```", section, re.DOTALL | re.MULTILINE)
+    [block] = code_blocks(section, "sh")
     monkeypatch.setenv("OTEL_BSP_SCHEDULE_DELAY", "3600000")
-    block = block.replace(":4318", f":{collector.port}").replace(
-        "./bookstore", shlex.join(recovery_shop.bookstore_command())
-    )
+    block = block.replace(":4318", f":{collector.port}").replace("./bookstore", shlex.join(bookstore_command()))
     subprocess.run(["bash", "-ec", f"{block.strip()} --state {platform.state} --http {platform.port}"], check=True)
     stock(platform)
     purchases = [buy(platform, {"traceparent": f"00-{number:032x}-{1:016x}-01"}) for number in range(1, 201)]
@@ -362,7 +363,7 @@ def test_failed_collector_costs_no_checkout(platform, fault):
 
 def test_unsupported_protocol_fails_startup_and_names_the_variable():
     result = subprocess.run(
-        [recovery_shop.BIN / "transaction_verification"],
+        [BIN / "transaction_verification"],
         capture_output=True,
         text=True,
         timeout=60,

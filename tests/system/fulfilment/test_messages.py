@@ -9,10 +9,14 @@ import subprocess
 
 import pytest
 
-from conftest import ROOT, pinned_packages
-from support.fulfilment_client import TIMEOUT_SECONDS, add_book, admin, buy, call, expect, place, running_shop
-from support.mail_server import PASSWORD, Mailpit, free_port, serving
-from support.shop_client import checkout, checkout_body, request, sql, wait_for
+from support.database import sql
+from support.fulfilment_client import add_book, admin, buy, call, expect, place, running_shop
+from support.installation import pinned_packages
+from support.mail_server import PASSWORD, Mailpit, serving
+from support.paths import ROOT
+from support.ports import free_port
+from support.shop_client import checkout, checkout_body, request
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 OUTAGE_ORDERS = int(os.environ.get("BOOKSTORE_OUTAGE_ORDERS", "10000"))
 COMPLETES_AFTER_TWO_MINUTES = "4000009906000008"

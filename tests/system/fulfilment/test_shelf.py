@@ -8,8 +8,10 @@ import random
 import threading
 import time
 
-from support.fulfilment_client import TIMEOUT_SECONDS, Order, admin, buy, call, expect, running_shop
-from support.shop_client import admin_token, request, sql, wait_for
+from support.database import sql
+from support.fulfilment_client import Order, admin, buy, call, expect, running_shop
+from support.shop_client import admin_token, request
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "5000"))
 SLICE_SEQUENCES = 100

@@ -1,11 +1,11 @@
 """Installs the Kubernetes programs, which Debian does not package, from conda-forge into .cache/kubernetes."""
 
 import fcntl
-import pathlib
 import shutil
-import subprocess
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
+from support.installation import install_conda
+from support.paths import ROOT
+
 PREFIX = ROOT / ".cache/kubernetes"
 PACKAGES = [
     "kubernetes-server=1.34.3",
@@ -36,20 +36,6 @@ def install():
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not is_installed():
             shutil.rmtree(PREFIX, ignore_errors=True)
-            subprocess.run(
-                [
-                    "micromamba",
-                    "create",
-                    "--yes",
-                    "--quiet",
-                    "--prefix",
-                    PREFIX,
-                    "--override-channels",
-                    "--channel",
-                    "conda-forge",
-                    *PACKAGES,
-                ],
-                check=True,
-            )
+            install_conda(PREFIX, *PACKAGES)
             STAMP.write_text("\n".join(PACKAGES))
     return PREFIX / "bin"

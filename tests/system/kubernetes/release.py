@@ -10,7 +10,7 @@ import subprocess
 
 import load
 from cluster import is_ready
-from programs import ROOT
+from support.paths import BIN, ROOT
 from waiting import wait_for
 
 NAME = "shop"
@@ -100,9 +100,7 @@ class Release:
         return self.kubectl("exec", f"deployment/{NAME}-operator", "--", *command)
 
     def create_secrets(self):
-        subprocess.run(
-            [ROOT / "build/release/bin/bookstore", "secrets", self._secrets], check=True, stdout=subprocess.DEVNULL
-        )
+        subprocess.run([BIN / "bookstore", "secrets", self._secrets], check=True, stdout=subprocess.DEVNULL)
         for folder in self._secrets.iterdir():
             if folder.is_dir():
                 self.kubectl("create", "secret", "generic", f"{NAME}-{folder.name}", f"--from-file={folder}")

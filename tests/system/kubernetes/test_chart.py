@@ -8,9 +8,9 @@ import subprocess
 import pytest
 import yaml
 
-import programs
+from support.paths import BIN, ROOT
 
-CHART = programs.ROOT / "deploy/helm/bookstore"
+CHART = ROOT / "deploy/helm/bookstore"
 IMAGE = "--set=image.repository=registry.example:5000/bookstore"
 BUILT_IN = [
     IMAGE,
@@ -25,8 +25,8 @@ OPTIONS = {
     "secretPrefix": "other",
     "sampleCatalogue": True,
     "dnsCacheSeconds": 5,
-    "failurePolicy": (programs.ROOT / "data/failure_policy.json").read_text(),
-    "fraudRules": (programs.ROOT / "data/fraud_rules.json").read_text(),
+    "failurePolicy": (ROOT / "data/failure_policy.json").read_text(),
+    "fraudRules": (ROOT / "data/fraud_rules.json").read_text(),
     "env": {"BOOKSTORE_LOG_LEVEL": "debug", "OTEL_EXPORTER_OTLP_HEADERS": {"secretKeyRef": {"name": "a", "key": "b"}}},
     "podAnnotations": {"team": "shop"},
     "nodeSelector": {"pool": "shop"},
@@ -139,7 +139,7 @@ def permitted_calls():
         "order_executor": ["executor"],
     }
     calls = set()
-    for file in programs.ROOT.glob("proto/bookstore/*/v1/*.proto"):
+    for file in ROOT.glob("proto/bookstore/*/v1/*.proto"):
         package, source = file.parts[-3], file.read_text()
         lists = re.findall(r"callers: \[(.*?)\]", source)
         assert len(lists) == len(re.findall(r"^\s*rpc ", source, re.MULTILINE)), file
@@ -166,7 +166,7 @@ def test_public_url_reaches_the_orchestrator_and_the_ingress(helm, value, url, p
 
 
 def test_app_version_is_the_version_of_the_programs():
-    version = re.search(r"project\(bookstore VERSION (\S+)", (programs.ROOT / "CMakeLists.txt").read_text())[1]
+    version = re.search(r"project\(bookstore VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
     assert yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"] == version
 
 
@@ -276,7 +276,7 @@ def test_every_variable_is_an_option_of_its_service(helm):
     """A service only warns of unknown variables, so a renamed option could go unnoticed."""
     pods = helm.pods(*STRIPE, *MAIL)
     for name in [*STATELESS, "executor"]:
-        program = programs.ROOT / "build/release/bin" / pods[name]["spec"]["containers"][0]["command"][0]
+        program = BIN / pods[name]["spec"]["containers"][0]["command"][0]
         known = set(re.findall(r"BOOKSTORE_\w+", subprocess.check_output([program, "--help"], text=True)))
         assert {each for each in variables(pods[name]) if each.startswith("BOOKSTORE_")} <= known
 

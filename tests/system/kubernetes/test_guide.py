@@ -13,16 +13,13 @@ import uuid
 import pytest
 
 import volumes
-from programs import ROOT
 from release import CHART, PORTS, STATELESS, Release
+from support.documents import code_blocks
+from support.paths import ROOT
 from waiting import wait_for
 
 PAGE = ROOT / "docs/deploy/kubernetes.md"
 VARIABLES = {"SOURCE": str(ROOT), "REGISTRY": "registry.example/shop", "TAG": "1", "NEW_TAG": "2"}
-
-
-def code_blocks(text, language):
-    return re.findall(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE)
 
 
 class Guide:

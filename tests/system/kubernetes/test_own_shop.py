@@ -5,9 +5,9 @@ import json
 import pathlib
 import re
 
-from programs import ROOT
 from release import STATELESS, Release
 from support import own_shop
+from support.paths import ROOT
 
 
 def process_of(release, component):

@@ -1,13 +1,7 @@
-"""Polling with a deadline."""
+"""The deadline and the polling interval for changes in a cluster."""
 
-import time
+from support import waiting
 
 
 def wait_for(condition, description, seconds=180, interval_seconds=0.5):
-    """Polls `condition` and returns its first true result. Raises TimeoutError after `seconds`."""
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"timed out after {seconds} s waiting for {description}")
-        time.sleep(interval_seconds)
-    return result
+    return waiting.wait_for(condition, description, seconds, interval_seconds)

@@ -2,13 +2,13 @@
 
 import os
 import shutil
-import socket
 import subprocess
 
-import pytest
-
-from conftest import ROOT
-from support.recovery_shop import BIN, CATALOGUE, SupervisedShop, sql
+from support.database import sql_rows
+from support.installation import install_conda
+from support.paths import BIN, ROOT
+from support.ports import free_port
+from support.recovery_shop import CATALOGUE, SupervisedShop
 
 PACKAGES = {15: ["postgresql=15.18"], 18: ["postgresql=18.6", "pgvector=0.8.1"]}
 ACCEPTED_PGVECTOR = "0.8.1"
@@ -26,31 +26,10 @@ make -s -C "$ROOT/build/pgvector/source/tree" install PG_CONFIG="$ROOT/bin/pg_co
 
 def install(version, prefix):
     """Installs a server with its clients and pgvector, and returns the folder of the programs."""
-    if not shutil.which("micromamba"):
-        pytest.fail("PostgreSQL is installed from conda-forge; put micromamba on the PATH (tests/README.md)", False)
-    subprocess.run(
-        [
-            "micromamba",
-            "create",
-            "--yes",
-            "--quiet",
-            "--prefix",
-            prefix,
-            "--override-channels",
-            "--channel",
-            "conda-forge",
-            *PACKAGES[version],
-        ],
-        check=True,
-    )
+    install_conda(prefix, *PACKAGES[version])
     if version == 15:
         subprocess.run(["bash", "-ec", BUILD_PGVECTOR], cwd=ROOT, env={**os.environ, "ROOT": str(prefix)}, check=True)
     return prefix / "bin"
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
 
 
 class Server:
@@ -122,10 +101,10 @@ class Server:
 
     def create(self, options=""):
         """Creates a database with pgvector and an owner of the same name, and returns that name."""
-        name = "shop" + sql(self.admin(), "SELECT count(*) FROM pg_database WHERE datname ~ '^shop'")[0]
-        sql(self.admin(), f"CREATE ROLE {name} LOGIN CREATEROLE PASSWORD 'secret'")
-        sql(self.admin(), f"CREATE DATABASE {name} OWNER {name} TEMPLATE template0 {options}")
-        sql(self.admin(name), "CREATE EXTENSION vector")
+        name = "shop" + sql_rows(self.admin(), "SELECT count(*) FROM pg_database WHERE datname ~ '^shop'")[0]
+        sql_rows(self.admin(), f"CREATE ROLE {name} LOGIN CREATEROLE PASSWORD 'secret'")
+        sql_rows(self.admin(), f"CREATE DATABASE {name} OWNER {name} TEMPLATE template0 {options}")
+        sql_rows(self.admin(name), "CREATE EXTENSION vector")
         return name
 
 
@@ -147,7 +126,7 @@ class ExternalShop(SupervisedShop):
         return self.server.url(self.name)
 
     def as_superuser(self, statement):
-        return sql(self.server.admin(self.name), statement.format(name=self.name))
+        return sql_rows(self.server.admin(self.name), statement.format(name=self.name))
 
     def environment(self):
         return {**os.environ, "BOOKSTORE_POSTGRES_BIN": str(self.programs or self.server.programs)}

@@ -10,8 +10,11 @@ import tempfile
 
 import pytest
 
-from postgres.servers import SERVER_USER, ExternalShop, Server, free_port, install
-from support.recovery_shop import BOOK, http, sql, wait_for
+from servers import SERVER_USER, ExternalShop, Server, install
+from support.database import sql_rows
+from support.ports import free_port
+from support.recovery_shop import BOOK, http
+from support.waiting import wait_for
 
 
 def public_folder(stack):
@@ -54,7 +57,7 @@ def new_shop(new_server):
 def sell(shop, buyer):
     shop.sell(buyer)
     counted = f"SELECT 1 FROM suggestions.purchase_cursor WHERE order_id = '{shop.orders[buyer][0]}'"
-    wait_for(lambda: sql(shop.database, counted), "suggestions to count the order")
+    wait_for(lambda: sql_rows(shop.database, counted), "suggestions to count the order")
     assert BOOK in http(f"{shop.url}/v1/books?q=WRITER").body
     shop.wait_until_healthy()
     shop.run("audit", "--wait", 30)
@@ -144,7 +147,7 @@ def test_shop_continues_after_a_move_from_15_to_18(new_shop, new_server, tool):
     move(shop, new_server(18), tool)
     assert "owner's role" not in shop.up()
     sell(shop, "after-move")
-    assert sql(shop.database, "SELECT buyers FROM suggestions.book_buyers") == ["2"]
+    assert sql_rows(shop.database, "SELECT buyers FROM suggestions.book_buyers") == ["2"]
     back_up_and_restore(shop)
 
 

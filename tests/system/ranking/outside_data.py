@@ -5,7 +5,7 @@ import pathlib
 
 import pytest
 
-from conftest import ROOT
+from support.paths import ROOT
 
 DATA = pathlib.Path(os.environ.get("BOOKSTORE_RANKING_DATA") or ROOT.parent / "shared" / "ranking" / "data").resolve()
 

@@ -7,9 +7,12 @@ import subprocess
 
 import pytest
 
-from conftest import ROOT, bookstore_command
 from outside_data import DATA, needs_goodbooks, needs_retail
-from support.shop_client import checkout, checkout_body, finished_order, request, sql, wait_for
+from support.database import sql
+from support.paths import ROOT
+from support.platforms import bookstore_command
+from support.shop_client import checkout, checkout_body, finished_order, request
+from support.waiting import wait_for
 
 
 def documented(heading):

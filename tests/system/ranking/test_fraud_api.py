@@ -6,8 +6,11 @@ import shlex
 import subprocess
 import uuid
 
-from conftest import ROOT, bookstore_command
-from support.shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request, wait_for
+from support.fraud_model import import_model
+from support.paths import ROOT
+from support.platforms import bookstore_command
+from support.shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request
+from support.waiting import wait_for
 
 NO_ORDER = "ord_01J0000000000000000000000A"
 
@@ -50,26 +53,6 @@ def place(shop, body=None, client=None, **order):
         finished_order(shop, response)
     scoring = fraud_of(shop, order_id)["assessment"]["active"]
     return order_id, scoring["verdict"], scoring["forced_by"] or [part["code"] for part in scoring["contributions"]]
-
-
-def import_model(shop, tmp_path, version):
-    file = tmp_path / "model.json"
-    file.write_text(
-        json.dumps(
-            {
-                "version": version,
-                "review_from": 0.5,
-                "reject_from": 0.9,
-                "intercept": -9,
-                "calibration": {"slope": 1, "intercept": 0},
-                "trained_on": {"first_ms": 0, "last_ms": 1, "orders": 9000, "frauds": 40},
-                "terms": [
-                    {"feature": "amount", "transform": "log", "minimum": 0, "maximum": 500, "centre": 0, "weight": 0.5}
-                ],
-            }
-        )
-    )
-    shop.run("fraud", "models", "import", file)
 
 
 def test_label_holds_later_orders_of_the_card_until_it_is_withdrawn(shop, tmp_path):

@@ -1,26 +1,19 @@
 """Stored fraud assessments, labels and lists across instances, an erasure and a restore."""
 
-import json
 import os
 import signal
 import urllib.request
 
+from support.database import sql
 from support.fulfilment_client import Order
-from support.shop_client import (
-    admin_token,
-    checkout,
-    checkout_body,
-    finished_order,
-    random_card,
-    request,
-    sql,
-    wait_for,
-)
+from support.platforms import read_endpoints
+from support.shop_client import admin_request, checkout, checkout_body, finished_order, random_card
+from support.waiting import wait_for
 
 
 def admin(shop, method, path, body=None):
-    response = request(shop, method, "/admin/v1" + path, body, token=admin_token(shop))
-    assert response.status < 300, response.text
+    response = admin_request(shop, method, path, body)
+    assert response.status < 300, repr(response)
     return response.json
 
 
@@ -33,7 +26,7 @@ def completed_order(shop, **options):
 
 def wait_until_loaded(shop, frauds, entries):
     """Waits until both fraud detection instances hold these numbers of fraud labels and list entries."""
-    services = json.loads((shop.state / "endpoints.json").read_text())["services"]
+    services = read_endpoints(shop)["services"]
     addresses = [service["metrics"] for name, service in services.items() if name.startswith("fraud")]
     assert len(addresses) == 2
     expected = {f"bookstore_fraud_confirmed_frauds {frauds}", f"bookstore_fraud_list_entries {entries}"}

@@ -9,9 +9,12 @@ import subprocess
 
 import pytest
 
-from conftest import ROOT, bookstore_command
 from outside_data import DATA, needs_handbook, needs_retail
-from support.recovery_shop import checkout_request, http, sql, wait_for
+from support.database import sql_rows
+from support.paths import ROOT
+from support.platforms import bookstore_command, read_endpoints
+from support.recovery_shop import checkout_request, http
+from support.waiting import wait_for
 
 CATALOGUE = (
     "id,title,authors,price_minor,currency,stock\n"
@@ -92,7 +95,7 @@ class FraudShop:
     def __init__(self, platform, folder):
         self.platform, self.folder, self.buyers = platform, folder, itertools.count()
         platform.up()
-        self.database = json.loads((platform.state / "endpoints.json").read_text())["database"]
+        self.database = read_endpoints(platform)["database"]
         (folder / "books.csv").write_text(CATALOGUE)
         platform.run("import", folder / "books.csv")
 
@@ -115,7 +118,7 @@ class FraudShop:
 
     def scoring(self, order, column="active"):
         query = f"SELECT {column} FROM fraud.assessment WHERE order_id = '{order}'"
-        return json.loads(wait_for(lambda: sql(self.database, query), "the assessment")[0] or "{}")
+        return json.loads(wait_for(lambda: sql_rows(self.database, query), "the assessment")[0] or "{}")
 
     def sell_with_chargebacks(self, frauds):
         """Places two good orders per fraud, and labels the frauds."""
@@ -136,7 +139,7 @@ class FraudShop:
 
     def is_held(self):
         order = self.place("bk_dear")
-        return sql(self.database, f"SELECT state FROM orders.orders WHERE order_id = '{order}'") == ["in_review"]
+        return sql_rows(self.database, f"SELECT state FROM orders.orders WHERE order_id = '{order}'") == ["in_review"]
 
     def states(self):
         return {model["version"]: model["state"] for model in json.loads(self.fraud("models", "--json"))["items"]}
@@ -159,7 +162,7 @@ def test_model_is_trained_shadowed_promoted_and_demoted(platform, tmp_path, monk
     assert re.search(r"^approve +review +32 +32 +0$", output, re.MULTILINE)
     assert (tmp_path / "plot.svg").stat().st_size > 0
 
-    sql(shop.database, "UPDATE fraud.assessment SET at_ms = at_ms - 31 * 86400000::bigint")
+    sql_rows(shop.database, "UPDATE fraud.assessment SET at_ms = at_ms - 31 * 86400000::bigint")
     shop.documented("Training a model")
     ((version, state),) = shop.states().items()
     assert state == "shadow"
@@ -186,8 +189,8 @@ def test_model_is_trained_shadowed_promoted_and_demoted(platform, tmp_path, monk
     shop.wait_until_scored_by(default_rules)
     assert not shop.is_held()
     entries = "SELECT action FROM operators.audit_entry WHERE action LIKE 'fraud_model.%' AND result = "
-    wait_for(lambda: "fraud_model.demote" in sql(shop.database, entries + "'ok'"), "the audit entry")
+    wait_for(lambda: "fraud_model.demote" in sql_rows(shop.database, entries + "'ok'"), "the audit entry")
     verbs = ("demote", "force_promote", "import", "promote", "train")
-    assert sorted(sql(shop.database, entries + "'ok'")) == [f"fraud_model.{verb}" for verb in verbs]
-    assert sql(shop.database, entries + "'failed'") == ["fraud_model.promote"] * 2
-    assert sql(shop.database, entries + "'ok' AND target = 'copy' ORDER BY action")[0] == "fraud_model.demote"
+    assert sorted(sql_rows(shop.database, entries + "'ok'")) == [f"fraud_model.{verb}" for verb in verbs]
+    assert sql_rows(shop.database, entries + "'failed'") == ["fraud_model.promote"] * 2
+    assert sql_rows(shop.database, entries + "'ok' AND target = 'copy' ORDER BY action")[0] == "fraud_model.demote"

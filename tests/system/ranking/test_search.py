@@ -2,19 +2,22 @@
 
 import json
 import math
-import re
 import shlex
 import urllib.parse
 
 import pytest
 
-from conftest import ROOT, temporary_platform
 from outside_data import DATA, needs_queries
-from support.shop_client import request, sql, wait_for
+from support.database import sql
+from support.documents import code_blocks
+from support.paths import ROOT
+from support.platforms import temporary_platform
+from support.shop_client import request
+from support.waiting import wait_for
 
 ENGLISH, FOREIGN = (ROOT / "bench" / "search" / name for name in ("queries.tsv", "multilingual.tsv"))
 FARM_QUERY, ANIMAL_FARM = "Tiere übernehmen einen Bauernhof", "bk_0132"
-GUIDE = re.findall(r"^```sh\n(.*?)^```", (ROOT / "docs" / "search.md").read_text(), re.DOTALL | re.MULTILINE)
+GUIDE = code_blocks((ROOT / "docs" / "search.md").read_text(), "sh")
 TURN_ON, TURN_OFF, MEASURE = GUIDE
 WARNING = "WARNING: search uses only the default model"
 # The known exceptions among the queries without a relevant book (docs/search.md). All others must find nothing.
@@ -45,7 +48,7 @@ def search(platform, query):
 
     def complete_response():
         response = request(platform, "GET", "/v1/books?limit=10&q=" + urllib.parse.quote(query))
-        assert response.status == 200
+        assert response.status == 200, repr(response)
         return not response.json["degraded"] and response.json
 
     return [book["id"] for book in wait_for(complete_response, f"the results of {query}", seconds=120)["items"]]

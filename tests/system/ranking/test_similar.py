@@ -9,9 +9,11 @@ import urllib.parse
 
 import pytest
 
-from conftest import ROOT
 from outside_data import DATA, needs_goodbooks
-from support.shop_client import checkout, checkout_body, request, sql, wait_for
+from support.database import sql
+from support.paths import ROOT
+from support.shop_client import checkout, checkout_body, request
+from support.waiting import wait_for
 
 GOODBOOKS = DATA / "goodbooks-books.csv.gz"
 with open(ROOT / "data" / "catalogue.csv", newline="") as sample_file:

@@ -11,7 +11,8 @@ import subprocess
 
 import pytest
 
-from conftest import ROOT, bookstore_command
+from support.paths import ROOT
+from support.platforms import bookstore_command
 
 # Written by tools/reference_vectors.py.
 GOLDEN = ROOT / "src/lib/embedding/testdata/multilingual_vectors.jsonl"

@@ -7,22 +7,23 @@ import os
 import re
 import signal
 import time
-import urllib.request
 import uuid
 
 import pytest
 
-from conftest import temporary_platform
+from support.database import sql
+from support.platforms import temporary_platform
 from support.shop_client import (
+    accepted_checkout,
     admin_token,
     checkout,
     checkout_body,
     finished_order,
     random_card,
+    read_metrics,
     request,
-    sql,
-    wait_for,
 )
+from support.waiting import wait_for
 
 DO_NOT_HONOR = "4000009914"  # The sandbox declines the authorisation of every card with this prefix.
 STOLEN_CARD = "4000000000009979"
@@ -44,8 +45,7 @@ def service(shop, name):
 
 
 def metric(shop, name, pattern):
-    address = json.loads((shop.state / "endpoints.json").read_text())["services"][name]["metrics"]
-    text = urllib.request.urlopen(f"http://{address}/metrics").read().decode()
+    text = read_metrics(shop, name)
     return int(re.search(rf"^{pattern} (\d+)$", text, re.MULTILINE)[1])
 
 
@@ -71,10 +71,7 @@ def declined_checkout(shop, client, number=0):
 
 def buy(shop, client, body=None):
     """Retries like the storefront and returns the finished order."""
-    body, key = body or checkout_body(book=f"bk_{60 + uuid.uuid4().int % 40:04}"), str(uuid.uuid4())
-    while (response := checkout(shop, body, key, client=client)).status != 202:
-        assert response.json["retryable"], response.text
-        time.sleep(int(response.headers["Retry-After"]))
+    response = accepted_checkout(shop, body or checkout_body(book=f"bk_{60 + uuid.uuid4().int % 40:04}"), client=client)
     assert response.json["status"] != "in_review"
     return finished_order(shop, response)
 

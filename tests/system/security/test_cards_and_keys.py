@@ -15,7 +15,9 @@ import uuid
 
 import pytest
 
-from support.shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
+from support.database import sql
+from support.shop_client import checkout, checkout_body, finished_order, random_card, request
+from support.waiting import wait_for
 
 
 def encodings(number):

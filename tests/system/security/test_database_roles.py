@@ -6,7 +6,9 @@ import subprocess
 
 import pytest
 
-from support.shop_client import checkout, finished_order, sql, wait_for
+from support.database import sql
+from support.shop_client import checkout, finished_order
+from support.waiting import wait_for
 
 SCHEMAS = {
     "orchestrator": {"catalogue", "orders", "operators"},

@@ -7,8 +7,8 @@ import subprocess
 
 import pytest
 
-from conftest import Platform
-from support.shop_client import sql
+from support.database import sql
+from support.platforms import Platform
 from test_isolation import assert_own_users, assert_sells
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="requires root")

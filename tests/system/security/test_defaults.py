@@ -10,8 +10,10 @@ import urllib.request
 
 import pytest
 
-from conftest import bookstore_command
-from support.shop_client import admin_token, checkout, checkout_body, request, sql, wait_for
+from support.database import sql
+from support.platforms import bookstore_command, read_endpoints
+from support.shop_client import admin_token, checkout, checkout_body, request
+from support.waiting import wait_for
 
 SHOP_ORIGIN = "https://shop.example"
 
@@ -148,7 +150,7 @@ def test_options_survive_restart_and_failed_start_and_can_be_reset(platform):
     arguments = arguments_of(platform, "orchestrator")
     assert {"--queue=77", "--checkouts=99"} <= set(arguments)
     assert arguments[arguments.index("--trusted-proxies") + 1] == "10.1.0.0/16"
-    assert "certificates" in json.loads((platform.state / "endpoints.json").read_text())
+    assert "certificates" in read_endpoints(platform)
     allowed = preflight(platform, SHOP_ORIGIN)
     assert allowed["Access-Control-Allow-Origin"] == SHOP_ORIGIN
     assert "recovery-secret" in allowed["Access-Control-Allow-Headers"]
@@ -157,7 +159,7 @@ def test_options_survive_restart_and_failed_start_and_can_be_reset(platform):
     platform.run("down")
 
     platform.up("--no-tls", "--allow-origin", "none", "--trusted-proxy", "none", "--unset", "orchestrator.queue")
-    assert "certificates" not in json.loads((platform.state / "endpoints.json").read_text())
+    assert "certificates" not in read_endpoints(platform)
     assert "Access-Control-Allow-Origin" not in preflight(platform, SHOP_ORIGIN)
     arguments = arguments_of(platform, "orchestrator")
     assert "--queue=77" not in arguments and arguments[arguments.index("--trusted-proxies") + 1] == "none"

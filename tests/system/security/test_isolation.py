@@ -14,12 +14,13 @@ import tempfile
 
 import pytest
 
-from conftest import bookstore_command, temporary_platform
-from support.shop_client import checkout, finished_order, request, wait_for
+from support.paths import ROOT
+from support.platforms import bookstore_command, read_endpoints, temporary_platform
+from support.shop_client import checkout, finished_order, request
+from support.waiting import wait_for
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="requires root")
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 CONNECT = "socket.socket(socket.AF_UNIX).connect(argument)"
 READ = "open(argument).close()"
 CREATE = "open(argument, 'x')"
@@ -53,10 +54,6 @@ def error_as(user, statement, argument):
 def services(platform):
     rows = json.loads(platform.run("status", "--json", check=False))["services"]
     return {row["name"]: row for row in rows if row["name"] != "postgres"}
-
-
-def endpoints(platform):
-    return json.loads((platform.state / "endpoints.json").read_text())
 
 
 def process_status(pid):
@@ -94,7 +91,7 @@ def test_services_run_as_own_users_without_privileges(shop):
 
 def test_other_user_cannot_call_or_replace_a_service(shop):
     rows = services(shop)
-    for name, addresses in endpoints(shop)["services"].items():
+    for name, addresses in read_endpoints(shop)["services"].items():
         host, port = addresses["grpc"].split(":")
         with pytest.raises(ConnectionRefusedError):
             socket.create_connection((host, int(port)))
@@ -104,7 +101,7 @@ def test_other_user_cannot_call_or_replace_a_service(shop):
         for user in ("nobody", "bookstore-orchestrator"):
             assert error_as(user, CREATE, path + ".new") == "EACCES"
     assert "@bookstore" not in pathlib.Path("/proc/net/unix").read_text()
-    database = endpoints(shop)["database"].partition("host=")[2] + "/.s.PGSQL.5432"
+    database = read_endpoints(shop)["database"].partition("host=")[2] + "/.s.PGSQL.5432"
     assert error_as("nobody", CONNECT, database) == "EACCES"
 
 
@@ -128,7 +125,7 @@ def test_each_file_is_readable_only_by_its_service(shop):
 
 def test_other_user_cannot_bind_http_ports_while_orchestrator_is_down(shop):
     supervisor, pid = shop.json("status")["pid"], services(shop)["orchestrator"]["pid"]
-    metrics_port = endpoints(shop)["orchestrator_metrics"][0].split(":")[1]
+    metrics_port = read_endpoints(shop)["orchestrator_metrics"][0].split(":")[1]
 
     def refused():
         with socket.socket() as probe:
@@ -160,7 +157,7 @@ def test_only_one_of_two_platforms_that_start_together_gets_the_http_port(platfo
 @pytest.mark.long
 def test_start_reports_new_ports_if_a_previous_one_is_in_use(platform):
     platform.up()
-    host, port = endpoints(platform)["services"]["payment"]["grpc"].split(":")
+    host, port = read_endpoints(platform)["services"]["payment"]["grpc"].split(":")
     platform.run("down")
     with socket.create_server((host, int(port))):
         assert "a port of the previous run is in use" in platform.up()

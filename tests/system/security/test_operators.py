@@ -3,7 +3,6 @@
 import http.client
 import http.server
 import os
-import pathlib
 import pwd
 import ssl
 import subprocess
@@ -12,9 +11,12 @@ import types
 
 import pytest
 
-from support.shop_client import admin_token, checkout, request, sql, wait_for
+from support.database import sql
+from support.paths import BIN
+from support.shop_client import admin_token, checkout, request
+from support.waiting import wait_for
 
-BOOKSTORECTL = pathlib.Path(__file__).resolve().parents[3] / "build/release/bin/bookstorectl"
+BOOKSTORECTL = BIN / "bookstorectl"
 OS_USER = "user:" + pwd.getpwuid(os.getuid()).pw_name
 
 

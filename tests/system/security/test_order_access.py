@@ -6,7 +6,9 @@ import uuid
 
 import pytest
 
-from support.shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
+from support.database import sql
+from support.shop_client import checkout, checkout_body, finished_order, random_card, request
+from support.waiting import wait_for
 
 STATUS_FIELDS = {"id", "version", "status", "created_at", "updated_at", "payment", "fulfilment", "links"}
 DECLINED_AT_AUTHORISATION = "4000009914"

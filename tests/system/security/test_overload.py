@@ -13,7 +13,8 @@ import uuid
 
 import pytest
 
-from support.shop_client import admin_token, checkout, checkout_body, request, wait_for
+from support.shop_client import admin_token, checkout, checkout_body, request
+from support.waiting import wait_for
 
 SHOPPER_PAUSE_SECONDS = 0.1
 

@@ -5,8 +5,10 @@ import uuid
 
 import pytest
 
+from support.database import sql
 from support.fulfilment_client import Order
-from support.shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
+from support.shop_client import admin_token, checkout, checkout_body, finished_order, request
+from support.waiting import wait_for
 
 DECLINED_CARD = "4000000000000002"
 

@@ -8,9 +8,10 @@ import subprocess
 
 import pytest
 
-from conftest import bookstore_command
+from support.database import sql
 from support.nginx_proxy import running_proxy
-from support.shop_client import admin_token, checkout, sql
+from support.platforms import bookstore_command
+from support.shop_client import admin_token, checkout
 
 pytestmark = pytest.mark.long
 

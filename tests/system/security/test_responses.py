@@ -6,7 +6,7 @@ import urllib.parse
 
 import pytest
 
-from conftest import ROOT
+from support.paths import ROOT
 from support.shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request
 
 HOSTILE = [

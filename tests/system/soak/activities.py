@@ -9,10 +9,11 @@ import shutil
 import subprocess
 import urllib.parse
 
-from conftest import ROOT
-from support.fulfilment_client import TIMEOUT_SECONDS, call, expect, place
-from support.recovery_shop import BIN
-from support.shop_client import request, sql, wait_for
+from support.database import sql
+from support.fulfilment_client import call, expect, place
+from support.paths import BIN, ROOT
+from support.shop_client import request
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 BOOKS = [f"bk_soak_{number}" for number in range(20)]
 with open(ROOT / "data" / "catalogue.csv", newline="") as sample_file:

@@ -16,9 +16,10 @@ import pytest
 
 import resource_use
 from activities import Activities, request_until_answered
-from conftest import ROOT
 from support import fulfilment_client
-from support.shop_client import sql, wait_for
+from support.database import sql
+from support.paths import ROOT
+from support.waiting import wait_for
 
 SECONDS = 60 * int(os.environ.get("BOOKSTORE_SOAK_MINUTES", "60"))
 FAULT_INTERVAL_SECONDS = SECONDS / 30

@@ -1,7 +1,6 @@
 """Orders that await their payment, with the sandbox provider (docs/protocol.md A4 to A10)."""
 
 import concurrent.futures
-import json
 import random
 import statistics
 import subprocess
@@ -10,8 +9,10 @@ import uuid
 
 import pytest
 
-from conftest import temporary_platform
-from support.shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
+from support.database import sql
+from support.platforms import read_endpoints, temporary_platform
+from support.shop_client import accepted_checkout, admin_token, checkout, checkout_body, finished_order, request
+from support.waiting import wait_for
 
 CHALLENGE = "pm_card_threeDSecure2Required"
 
@@ -36,15 +37,6 @@ def paid_body(shop, method="pm_card_visa", book=None, quantity=1):
     }
 
 
-def place(shop, body, key=None, client=None):
-    """Retries like the storefront, and returns the 202 response."""
-    key = key or str(uuid.uuid4())
-    while (response := checkout(shop, body, key, client=client)).status != 202:
-        assert response.json["retryable"], response.text
-        time.sleep(int(response.headers["Retry-After"]))
-    return response
-
-
 def post(shop, placed, action, body=None):
     response = request(
         shop, "POST", f"/v1/orders/{placed.json['id']}/{action}", body, token=placed.json["customer_token"]
@@ -62,7 +54,7 @@ def payment_result(shop, placed):
 
 
 def open_challenge(shop, body=None, key=None):
-    placed = place(shop, body or paid_body(shop, CHALLENGE), key)
+    placed = accepted_checkout(shop, body or paid_body(shop, CHALLENGE), key)
     assert payment_result(shop, placed)["status"] == "action_required"
     return placed
 
@@ -86,10 +78,10 @@ def assert_released(shop, placed, status, reason):
 
 def test_approved_card_is_charged_once_without_a_call_from_the_page(shop):
     body, key = paid_body(shop), str(uuid.uuid4())
-    placed = place(shop, body, key)
+    placed = accepted_checkout(shop, body, key)
     assert (placed.json["status"], placed.json["payment"]["status"]) == ("accepted", "authorised")
     assert_charged_once(shop, placed)
-    replayed = place(shop, body, key).json
+    replayed = accepted_checkout(shop, body, key).json
     assert (replayed["id"], replayed["status"]) == (placed.json["id"], "completed")
 
 
@@ -102,19 +94,19 @@ def test_approved_card_is_charged_once_without_a_call_from_the_page(shop):
 )
 def test_declined_card_shows_a_safe_code_and_frees_the_key(shop, method, reason):
     key = str(uuid.uuid4())
-    placed = place(shop, paid_body(shop, method), key)
+    placed = accepted_checkout(shop, paid_body(shop, method), key)
     assert payment_result(shop, placed) == {"status": "failed"}
     assert_released(shop, placed, "rejected", reason)
-    assert_charged_once(shop, place(shop, paid_body(shop), key))
+    assert_charged_once(shop, accepted_checkout(shop, paid_body(shop), key))
 
 
 def test_passed_challenge_completes_the_order_and_its_secret_is_not_stored(shop):
-    placed = place(shop, paid_body(shop, CHALLENGE))
+    placed = accepted_checkout(shop, paid_body(shop, CHALLENGE))
     secret = payment_result(shop, placed)["client_secret"]
     assert "_secret_" in secret
     post(shop, placed, "payment", {"sandbox_challenge": "passed"})
     assert_charged_once(shop, placed)
-    database = json.loads((shop.state / "endpoints.json").read_text())["database"]
+    database = read_endpoints(shop)["database"]
     # The schema `sandbox` is the provider's own storage.
     dump = subprocess.run(
         ["pg_dump", "--data-only", "--exclude-schema=sandbox", database], check=True, stdout=subprocess.PIPE
@@ -147,7 +139,7 @@ def test_canceled_challenge_frees_the_key_and_cannot_be_passed_later(shop):
     assert post(shop, placed, "cancel")["reason"] == "payment_abandoned"
     assert post(shop, placed, "payment", {"sandbox_challenge": "passed"}) == {"status": "failed"}
     assert_released(shop, placed, "rejected", "payment_abandoned")
-    assert_charged_once(shop, place(shop, other, key))
+    assert_charged_once(shop, accepted_checkout(shop, other, key))
 
 
 def test_operator_abort_of_an_open_challenge_rejects_the_order(shop):
@@ -202,7 +194,7 @@ def test_wakeup_and_page_finishing_one_payment_at_once_give_one_capture(shop):
 def seconds_to_complete(shop):
     body = paid_body(shop)
     began = time.monotonic()
-    assert finished_order(shop, place(shop, body))["status"] == "completed"
+    assert finished_order(shop, accepted_checkout(shop, body))["status"] == "completed"
     return time.monotonic() - began
 
 
@@ -215,7 +207,8 @@ def test_500_abandoned_challenges_at_most_double_the_time_of_a_good_order(shop, 
     with concurrent.futures.ThreadPoolExecutor(4) as threads:
         list(
             threads.map(
-                lambda n: place(shop, paid_body(shop, CHALLENGE), client=f"11.{n // 250}.{n % 250}.7"), range(500)
+                lambda n: accepted_checkout(shop, paid_body(shop, CHALLENGE), client=f"11.{n // 250}.{n % 250}.7"),
+                range(500),
             )
         )
     open_challenges = "SELECT count(*) FROM sandbox.published_ledger WHERE outcome = 'open'"

@@ -11,14 +11,16 @@ import zoneinfo
 
 import pytest
 
-from conftest import ROOT
+from support.database import sql
 from support.fault_proxy import FaultProxy
 from support.fulfilment_client import Order, add_book, admin, buy, call, expect, place, running_shop
 from support.interrupted_write import crash_after_write
 from support.mail_server import Mailpit
-from support.shop_client import request, sql, wait_for
+from support.paths import ROOT
+from support.shop_client import request
 from support.stripe_doubles import seahaven
 from support.stripe_shop import StripeShop
+from support.waiting import wait_for
 from test_settings import DOCUMENTED, attempt, live_options
 
 LOCAL_RATES = re.findall(r"```toml\n(.*?)```", (ROOT / "docs/selling.md").read_text(), re.DOTALL)[1]

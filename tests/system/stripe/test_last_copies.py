@@ -6,13 +6,13 @@ import json
 import re
 import threading
 import time
-import urllib.request
 import uuid
 
 import pytest
 
-from conftest import temporary_platform
-from support.shop_client import admin_token, checkout, finished_order, request, wait_for
+from support.platforms import temporary_platform
+from support.shop_client import accepted_checkout, admin_token, checkout, finished_order, read_metrics, request
+from support.waiting import wait_for
 from test_awaiting_payment import (
     CHALLENGE,
     assert_charged_once,
@@ -20,7 +20,6 @@ from test_awaiting_payment import (
     open_challenge,
     order_in_review,
     paid_body,
-    place,
     post,
 )
 
@@ -67,8 +66,7 @@ def rush(shop, bodies):
 
 def metric(shop, name):
     """Returns the sum of the orchestrator's series that begin with `name`."""
-    address = json.loads((shop.state / "endpoints.json").read_text())["orchestrator_metrics"][0]
-    text = urllib.request.urlopen(f"http://{address}/metrics").read().decode()
+    text = read_metrics(shop, "orchestrator")
     values = re.findall(rf"^{re.escape(name)}\S* (\S+)", text, re.MULTILINE)
     assert values, name
     return sum(map(float, values))
@@ -131,6 +129,6 @@ def test_copy_sold_elsewhere_during_a_review_is_not_charged(shop):
 
 def test_paid_copy_that_is_sold_elsewhere_is_under_to_do(shop):
     book = new_book(shop, 1)
-    assert_charged_once(shop, place(shop, paid_body(shop, book=book)))
+    assert_charged_once(shop, accepted_checkout(shop, paid_body(shop, book=book)))
     import_table(shop, f"id,status\n{book},sold\n")
     assert book in json.dumps(request(shop, "GET", "/admin/v1/tasks", token=admin_token(shop)).json["shortfalls"])

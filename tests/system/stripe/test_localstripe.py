@@ -6,9 +6,10 @@ import re
 import pytest
 
 from support.browser_tests import PAGES, run_browser_tests
-from support.shop_client import request, wait_for
+from support.shop_client import request
 from support.stripe_doubles import localstripe, path_with_npm
-from support.stripe_shop import CHALLENGED, TIMEOUT_SECONDS, WEBHOOK_SECRET, stripe_shop
+from support.stripe_shop import CHALLENGED, WEBHOOK_SECRET, stripe_shop
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 
 @pytest.fixture(scope="module")

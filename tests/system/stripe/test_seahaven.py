@@ -6,11 +6,11 @@ import subprocess
 
 import pytest
 
-from conftest import ROOT
 from support.fulfilment_client import Order
-from support.shop_client import wait_for
+from support.paths import ROOT
 from support.stripe_doubles import seahaven, stripe_mock
-from support.stripe_shop import BOOK, CHALLENGED, TIMEOUT_SECONDS, stripe_shop
+from support.stripe_shop import BOOK, CHALLENGED, stripe_shop
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 
 @pytest.fixture(scope="module")

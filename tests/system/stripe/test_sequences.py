@@ -9,7 +9,8 @@ import time
 
 from support.fault_proxy import FAULTS
 from support.stripe_doubles import seahaven
-from support.stripe_shop import APPROVED, BOOK, CHALLENGED, DECLINED, TIMEOUT_SECONDS, stripe_shop
+from support.stripe_shop import APPROVED, BOOK, CHALLENGED, DECLINED, stripe_shop
+from support.waiting import TIMEOUT_SECONDS
 
 SEQUENCES = int(os.environ.get("BOOKSTORE_SEQUENCES", "300"))
 CONCURRENT_BUYERS = 16

@@ -8,13 +8,14 @@ import re
 import shutil
 import subprocess
 import tempfile
-import time
 import urllib.request
 
 import pytest
 import yaml
 
-from conftest import ROOT, bookstore_command
+from support.paths import BIN, ROOT
+from support.platforms import bookstore_command
+from support.waiting import wait_for
 
 SECRET_KEY = "sk_live_" + "s" * 24
 WEBHOOK_SECRET = "whsec_" + "w" * 32
@@ -28,13 +29,6 @@ def attempt(*arguments):
 def get(url):
     with urllib.request.urlopen(url, timeout=60) as response:
         return response.read().decode()
-
-
-def wait_for(condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
 
 
 @pytest.fixture
@@ -118,10 +112,12 @@ def test_live_shop_keeps_its_secrets_apart_and_reloads_only_valid_settings(platf
 
     shutil.copy(ROOT / "data/legal.example/terms.en.md", folder)
     (folder / "shop.toml").write_text(DOCUMENTED.replace("Lindenweg 4", "Eichenweg 5"))
-    wait_for(lambda: "terms.en.md:3: this is the example's text" in platform.run("status", check=False))
+    wait_for(
+        lambda: "terms.en.md:3: this is the example's text" in platform.run("status", check=False), "the warning", 120
+    )
     assert "Our own text." in get(f"{url}/legal/terms")
     (folder / "terms.en.md").write_text("New terms.\n")
-    wait_for(lambda: "New terms." in get(f"{url}/legal/terms"))
+    wait_for(lambda: "New terms." in get(f"{url}/legal/terms"), "the new terms", 120)
     assert "Eichenweg 5" in get(f"{url}/legal/terms")
 
     platform.run("down")
@@ -155,7 +151,7 @@ def test_trial_shop_that_goes_live_sells_only_its_own_books(platform, folder, su
         # The port is in use, so this orchestrator exits where it would begin to serve.
         result = subprocess.run(
             [
-                ROOT / "build/release/bin/orchestrator",
+                BIN / "orchestrator",
                 *live_options(folder)[:5],
                 settings,
                 "--database",
@@ -177,5 +173,5 @@ def test_trial_shop_that_goes_live_sells_only_its_own_books(platform, folder, su
 @pytest.mark.parametrize("file", ["compose.settings.yaml", "compose.stripe.yaml"])
 def test_every_variable_of_a_compose_file_is_an_option_of_its_service(file):
     for name, service in yaml.safe_load((ROOT / "deploy" / file).read_text())["services"].items():
-        usage = subprocess.check_output([ROOT / "build/release/bin" / name, "--help"], text=True)
+        usage = subprocess.check_output([BIN / name, "--help"], text=True)
         assert set(service["environment"]) <= set(re.findall(r"BOOKSTORE_\w+", usage))

@@ -6,8 +6,8 @@ import ssl
 import subprocess
 import threading
 
-from support.shop_client import wait_for
-from support.stripe_shop import TIMEOUT_SECONDS, stripe_options
+from support.stripe_shop import stripe_options
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 
 def test_https_proxy_is_used_and_an_untrusted_certificate_never_gets_the_key(platform, tmp_path, monkeypatch):

@@ -10,8 +10,10 @@ import uuid
 
 import pytest
 
-from conftest import temporary_platform
-from support.shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
+from support.database import sql
+from support.platforms import temporary_platform
+from support.shop_client import admin_request, checkout, checkout_body, finished_order, request
+from support.waiting import wait_for
 
 BOOK = "voucher-test"
 
@@ -21,16 +23,12 @@ def shop():
     for platform in temporary_platform():
         platform.up("--orchestrators", 2)
         book = {"id": BOOK, "title": "Tides", "price": {"currency": "EUR", "minor": 2000}, "stock": 5000}
-        assert admin(platform, "POST", "/books", book).status == 201
+        assert admin_request(platform, "POST", "/books", book).status == 201
         yield platform
 
 
-def admin(shop, method, path, body=None):
-    return request(shop, method, "/admin/v1" + path, body, token=admin_token(shop))
-
-
 def create_voucher(shop, **fields):
-    response = admin(shop, "POST", "/vouchers", {"percentage_basis_points": 1000, **fields})
+    response = admin_request(shop, "POST", "/vouchers", {"percentage_basis_points": 1000, **fields})
     assert response.status == 201, response.text
     return response.json
 
@@ -96,7 +94,7 @@ def test_1000_concurrent_checkouts_take_exactly_100_uses(shop):
         "AND state NOT IN ('rejected', 'failed', 'canceled')",
     ).split()
     assert sorted(holders) == sorted(response.json["id"] for response in responses if response.status == 202)
-    assert admin(shop, "GET", f"/vouchers/{voucher['id']}").json["uses"] == 100
+    assert admin_request(shop, "GET", f"/vouchers/{voucher['id']}").json["uses"] == 100
 
 
 def test_second_buyer_of_a_single_use_voucher_is_rejected_before_any_authorisation(shop):
@@ -135,7 +133,8 @@ def test_rejected_and_canceled_orders_free_their_use(shop):
     assert outcome(checkout(shop, order_with(code))) == outcome(quote(shop, code)) == "voucher_used_up"
     view = wait_for(
         lambda: (
-            (found := admin(shop, "GET", f"/orders/{waiting.json['id']}").json["operator"])["payment_intent"] and found
+            (found := admin_request(shop, "GET", f"/orders/{waiting.json['id']}").json["operator"])["payment_intent"]
+            and found
         ),
         "the payment intent",
     )
@@ -169,12 +168,12 @@ def test_quotes_and_checkouts_share_the_guess_limit(shop):
 
 def test_audit_log_and_service_logs_do_not_contain_the_code(shop):
     voucher = create_voucher(shop)
-    assert admin(shop, "DELETE", f"/vouchers/{voucher['id']}").status == 204
+    assert admin_request(shop, "DELETE", f"/vouchers/{voucher['id']}").status == 204
 
     def actions():
-        entries = admin(shop, "GET", "/audit-log").json["items"]
+        entries = admin_request(shop, "GET", "/audit-log").json["items"]
         return [entry["action"] for entry in entries if entry["target"] == str(voucher["id"])]
 
     wait_for(lambda: actions() == ["voucher.delete", "voucher.add"], "the audit entries")
     logs = [path.read_text() for path in (shop.state / "logs").glob("*.log")]
-    assert voucher["code"] not in admin(shop, "GET", "/audit-log").text + "".join(logs)
+    assert voucher["code"] not in admin_request(shop, "GET", "/audit-log").text + "".join(logs)

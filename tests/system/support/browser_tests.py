@@ -2,13 +2,14 @@
 
 import functools
 import os
-import pathlib
 import shutil
 import subprocess
 
 import pytest
 
-PAGES = pathlib.Path(__file__).resolve().parents[1] / "pages"
+from support.paths import ROOT
+
+PAGES = ROOT / "tests" / "pages"
 
 
 def node_runs_playwright():

@@ -5,11 +5,10 @@ import random
 import time
 import uuid
 
-from conftest import temporary_platform
 from support.openapi_check import check_response
-from support.shop_client import admin_token, checkout_body, request, wait_for
-
-TIMEOUT_SECONDS = 300  # Only a failing test waits this long.
+from support.platforms import temporary_platform
+from support.shop_client import admin_token, checkout_body, request
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 
 @contextlib.contextmanager

@@ -20,8 +20,8 @@ import tempfile
 from typing import NamedTuple
 
 from support import debian_root
+from support.paths import ROOT
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 CACHE = ROOT / ".cache" / "podman"
 RUN = pathlib.Path("/run/bookstore-podman") / hashlib.sha256(bytes(ROOT)).hexdigest()[:8]
 BASE_IMAGE = "localhost/bookstore-base:test"

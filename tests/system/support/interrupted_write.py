@@ -1,11 +1,12 @@
 """Crashes a shop within a transaction that belongs to no single order, which tests/crash_points cannot reach."""
 
 import concurrent.futures
-import json
 import subprocess
 
+from support.database import sql
+from support.platforms import read_endpoints
 from support.repository_shop import freeze_tree, kill_all
-from support.shop_client import sql, wait_for
+from support.waiting import wait_for
 
 
 def crash_after_write(platform, table, action):
@@ -23,7 +24,7 @@ def crash_after_write(platform, table, action):
     # Unlike a wait event, a lock is visible to other roles. The query fails while `action` restarts the server.
     query = [
         "psql",
-        json.loads((platform.state / "endpoints.json").read_text())["database"],
+        read_endpoints(platform)["database"],
         "-XAtc",
         "SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND classid = 0 AND objid = 0",
     ]

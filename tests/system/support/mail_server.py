@@ -6,16 +6,11 @@ import socket
 import subprocess
 import urllib.request
 
-from support.shop_client import wait_for
+from support.ports import free_port
 from support.stripe_doubles import conda_package
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
-TIMEOUT_SECONDS = 300  # Only a failing test waits this long.
 PASSWORD = "smtp-secret-5521"
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
 
 
 @contextlib.contextmanager

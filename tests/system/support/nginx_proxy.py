@@ -5,25 +5,21 @@ import http.client
 import json
 import os
 import pathlib
-import re
 import shutil
-import socket
 import ssl
 import subprocess
 import tempfile
 import uuid
 
-from conftest import ROOT
-from support.shop_client import checkout_body, wait_for
-
-
-def free_ports(count):
-    with contextlib.ExitStack() as stack:
-        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
+from support.documents import code_blocks
+from support.paths import ROOT
+from support.ports import free_ports
+from support.shop_client import checkout_body
+from support.waiting import wait_for
 
 
 def documented_configuration(replacements):
-    (text,) = re.findall(r"^```nginx\n(.*?)^```", (ROOT / "docs" / "security.md").read_text(), re.DOTALL | re.MULTILINE)
+    (text,) = code_blocks((ROOT / "docs" / "security.md").read_text(), "nginx")
     for old, new in replacements.items():
         assert old in text
         text = text.replace(old, str(new))

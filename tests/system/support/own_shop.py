@@ -6,18 +6,19 @@ The payment service accepts plain HTTP only on loopback, so each double runs in 
 import contextlib
 import hmac
 import json
-import pathlib
 import subprocess
 import time
 import types
 import uuid
 
-from support.mail_server import TIMEOUT_SECONDS, Mailpit
+from support.mail_server import Mailpit
 from support.namespaces import network_of
-from support.shop_client import GOOD_CARD, checkout_body, finished_order, request, wait_for
+from support.paths import BIN
+from support.shop_client import GOOD_CARD, checkout_body, finished_order, request
 from support.stripe_doubles import SECRET_KEY, localstripe
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
-PROGRAM = pathlib.Path(__file__).resolve().parents[3] / "build/release/bin/bookstore"
+PROGRAM = BIN / "bookstore"
 PUBLIC_URL = "https://quill.example"
 PUBLISHABLE_KEY = "pk_test_123"
 STRIPE_PORT = 8420
@@ -37,7 +38,7 @@ def call(method, path, body=None, headers=None):
             response = request(ORCHESTRATOR, method, path, body, headers)
             if response.status < 400:
                 return response
-            assert response.json["retryable"], response.text
+            assert response.json["retryable"], repr(response)
             time.sleep(int(response.headers["Retry-After"] or 1))
 
     return wait_for(attempt, f"{method} {path}", TIMEOUT_SECONDS)

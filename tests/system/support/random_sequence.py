@@ -7,9 +7,10 @@ import random
 import time
 import uuid
 
-from support.fulfilment_client import TIMEOUT_SECONDS, add_book, admin, expect
+from support.database import sql
+from support.fulfilment_client import add_book, admin, expect
 from support.order_model import Dispute, OrderModel, advised_payment, view_of
-from support.shop_client import sql, wait_for
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 PRICES = {"bk_sequence_a": 333, "bk_sequence_b": 949, "bk_sequence_c": 1299}
 STOCK = 1_000_000

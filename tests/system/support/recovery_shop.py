@@ -14,9 +14,12 @@ import urllib.error
 import urllib.request
 from typing import ClassVar
 
-from conftest import ROOT, Platform, bookstore_command
+from support.database import sql_rows
+from support.paths import BIN, ROOT
+from support.platforms import Platform, bookstore_command, read_endpoints
+from support.shop_client import with_check_digit
+from support.waiting import observed, wait_for
 
-BIN = ROOT / "build" / "release" / "bin"
 RUNBOOK = ROOT / "docs" / "runbook"
 BOOK = "bk_recovery"
 CATALOGUE = f"id,title,authors,price_minor,currency,stock\n{BOOK},A Test Book,A. Writer,940,EUR,100000\n"
@@ -25,31 +28,16 @@ PROBLEM_EXITS = (0, 1, 2, 3, 5)  # of commands that report a problem
 Response = collections.namedtuple("Response", "status body")
 
 
-def wait_for(condition, description, seconds=30):
-    """Polls until `condition` returns a true value, and returns that value."""
-    deadline = time.monotonic() + seconds
-    while not (value := condition()):
-        assert time.monotonic() < deadline, f"timed out waiting for {description}"
-        time.sleep(0.05)
-    return value
-
-
 def http(url, body=None, headers=None, method=None):
     """Returns the response, with the status 0 if there is none."""
     request = urllib.request.Request(url, body and json.dumps(body).encode(), headers or {}, method=method)
     try:
         with urllib.request.urlopen(request, timeout=10) as response:
-            return Response(response.status, response.read().decode())
+            return observed(url, Response(response.status, response.read().decode()))
     except urllib.error.HTTPError as error:
-        return Response(error.code, error.read().decode())
+        return observed(url, Response(error.code, error.read().decode()))
     except OSError as error:
-        return Response(0, str(error))
-
-
-def sql(url, statement):
-    return subprocess.check_output(
-        ["psql", url, "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", statement], text=True
-    ).splitlines()
+        return observed(url, Response(0, str(error)))
 
 
 def copy(source, target):
@@ -73,14 +61,12 @@ def runbook_blocks():
 def checkout_request(buyer):
     """Returns the same body for the same buyer. Buyers share nothing that the fraud rules count."""
     number = int(hashlib.sha256(buyer.encode()).hexdigest(), 16) % 10**9
-    digits = f"424242{number:09}"
-    checksum = sum(sum(divmod(int(digit) * (2 - i % 2), 10)) for i, digit in enumerate(digits))
     return {
         "items": [{"book_id": BOOK, "quantity": 1}],
         "customer": {"name": "Test Buyer", "email": f"{buyer}@example.org"},
         "billing_address": {"line1": f"Main {number}", "city": "Tartu", "postal_code": "50090", "country": "EE"},
         "card": {
-            "number": f"{digits}{-checksum % 10}",
+            "number": with_check_digit(f"424242{number:09}"),
             "expiry_month": 12,
             "expiry_year": time.gmtime().tm_year + 3,
             "cvc": "123",
@@ -112,8 +98,8 @@ class DatabaseServer:
 
     def drop_databases(self):
         """Drops all databases that were created after the template."""
-        for name in sql(self._admin, "SELECT datname FROM pg_database WHERE datname ~ '^recovery_[1-9]'"):
-            sql(self._admin, f"DROP DATABASE {name} WITH (FORCE)")
+        for name in sql_rows(self._admin, "SELECT datname FROM pg_database WHERE datname ~ '^recovery_[1-9]'"):
+            sql_rows(self._admin, f"DROP DATABASE {name} WITH (FORCE)")
 
     @staticmethod
     def _name(url):
@@ -122,7 +108,7 @@ class DatabaseServer:
     def create(self, template=None):
         """Returns the URL of a new database: an empty one, or a copy of the unused database `template`."""
         name = f"recovery_{next(self._numbers)}"
-        sql(self._admin, f"CREATE DATABASE {name}" + (f" TEMPLATE {self._name(template)}" if template else ""))
+        sql_rows(self._admin, f"CREATE DATABASE {name}" + (f" TEMPLATE {self._name(template)}" if template else ""))
         return f"{self._admin}{'&' if '?' in self._admin else '?'}dbname={name}"
 
     def snapshot(self, url):
@@ -139,9 +125,9 @@ class DatabaseServer:
     def replace(self, url, replacement):
         """Disconnects the clients of `url`, and gives its name to the database `replacement`."""
         name = self._name(url)
-        sql(self._admin, f"ALTER DATABASE {name} ALLOW_CONNECTIONS false")
-        sql(self._admin, f"DROP DATABASE {name} WITH (FORCE)")
-        sql(self._admin, f"ALTER DATABASE {self._name(replacement)} RENAME TO {name}")
+        sql_rows(self._admin, f"ALTER DATABASE {name} ALLOW_CONNECTIONS false")
+        sql_rows(self._admin, f"DROP DATABASE {name} WITH (FORCE)")
+        sql_rows(self._admin, f"ALTER DATABASE {self._name(replacement)} RENAME TO {name}")
 
 
 class Shop:
@@ -172,7 +158,7 @@ class Shop:
             command, capture_output=True, text=True, env=self.environment(), timeout=300, stdin=subprocess.DEVNULL
         )
         assert result.returncode in exits, f"{shlex.join(command)}\n{result.stdout}{result.stderr}"
-        return result
+        return observed(shlex.join(command), result)
 
     def run(self, *words, exits=(0,)):
         """Runs a ./bookstore command and returns its output and errors."""
@@ -253,7 +239,7 @@ class Shop:
         wait_for(lambda: {self.orders[buyer][-1] for buyer in buyers} <= self.completed(), f"the orders of {buyers}")
 
     def completed(self):
-        return set(sql(self.database, "SELECT order_id FROM orders.orders WHERE state = 'completed'"))
+        return set(sql_rows(self.database, "SELECT order_id FROM orders.orders WHERE state = 'completed'"))
 
     def pause_execution(self):
         """Keeps accepted orders unfinished, as a backlog does."""
@@ -302,7 +288,7 @@ class Shop:
 
     def captures(self):
         """Returns the provider's captures as a map from the order id to the hash of its idempotency key."""
-        rows = sql(
+        rows = sql_rows(
             self.provider or self.database,
             "SELECT split_part(c.key, ':', 1), encode(a.key_hash, 'hex') FROM sandbox.operation c "
             "JOIN sandbox.operation a ON a.key = replace(c.key, ':capture', ':authorise') "
@@ -332,7 +318,7 @@ class Shop:
         captures, completed = self.captures(), self.completed()
         assert all(captures.values()) and len(set(captures.values())) == len(captures), "a key has two captures"
         assert completed <= captures.keys() <= completed | named
-        superseded = set(sql(self.database, "SELECT order_id FROM orders.orders WHERE reason = 'superseded'"))
+        superseded = set(sql_rows(self.database, "SELECT order_id FROM orders.orders WHERE reason = 'superseded'"))
         for buyer, ids in self.orders.items():
             assert len(captures.keys() & ids) == 1, f"{buyer} must be charged exactly once"
             # A retry that is accepted before a rollback is detected fails in favour of the charged first order.
@@ -363,7 +349,7 @@ class SupervisedShop(Shop):
 
     @property
     def database(self):
-        return json.loads((self.state / "endpoints.json").read_text())["database"]
+        return read_endpoints(self)["database"]
 
     def up(self, *options, exits=(0,)):
         return self.run("up", "--detach", *options, exits=exits)

@@ -10,7 +10,9 @@ import subprocess
 import threading
 import time
 
-from support.recovery_shop import SupervisedShop, sql, wait_for
+from support.database import sql_rows
+from support.recovery_shop import SupervisedShop
+from support.waiting import wait_for
 
 ORDERS_PER_SECOND = 5
 LOSS_SECONDS_MAX = 60
@@ -54,8 +56,8 @@ class RepositoryShop(SupervisedShop):
     def archive(self):
         """Waits until all commits so far are in the repository."""
         superuser = self.database.replace("bookstore@", "postgres@")
-        (name,) = sql(superuser, "SELECT pg_walfile_name(pg_switch_wal())")
-        wait_for(lambda: sql(superuser, "SELECT last_archived_wal FROM pg_stat_archiver")[0] >= name, name, 120)
+        (name,) = sql_rows(superuser, "SELECT pg_walfile_name(pg_switch_wal())")
+        wait_for(lambda: sql_rows(superuser, "SELECT last_archived_wal FROM pg_stat_archiver")[0] >= name, name, 120)
 
     def destroy(self):
         """Kills every process and deletes the state folder."""
@@ -104,14 +106,14 @@ class Sales:
 
 def verify_loss(shop, sales, output):
     """Checks a shop after a take-over that printed `output`, resolves the lost orders, and returns their ids."""
-    restored = set(sql(shop.database, "SELECT order_id FROM orders.orders"))
+    restored = set(sql_rows(shop.database, "SELECT order_id FROM orders.orders"))
     missing = {buyer for buyer in sales.accepted if shop.orders[buyer][0] not in restored}
     seconds = max((shop.destroyed_at - sales.accepted[buyer] for buyer in missing), default=0)
     print(f"lost {len(missing)} of {len(sales.accepted)} orders, from the last {seconds:.1f} s")
     assert seconds <= LOSS_SECONDS_MAX
 
     # No record remains of an order that was accepted but had not yet reached the provider.
-    at_provider = set(sql(shop.provider, "SELECT split_part(key, ':', 1) FROM sandbox.operation"))
+    at_provider = set(sql_rows(shop.provider, "SELECT split_part(key, ':', 1) FROM sandbox.operation"))
     shop.forgotten = {buyer for buyer in missing if shop.orders[buyer][0] not in at_provider}
     # These buyers never learned the id of their order. verify() still checks their charges by idempotency key.
     for buyer in sales.failed:

@@ -1,14 +1,13 @@
 """A real S3 server on loopback: SeaweedFS from conda-forge, with TLS, an access key and the bucket `shop`."""
 
 import os
-import shutil
-import socket
 import subprocess
 
-import pytest
-
-from conftest import ROOT
-from support.recovery_shop import http, wait_for
+from support.installation import install_conda
+from support.paths import ROOT
+from support.ports import free_ports
+from support.recovery_shop import http
+from support.waiting import wait_for
 
 VERSION = "4.18"
 
@@ -16,32 +15,8 @@ VERSION = "4.18"
 def installed_program():
     prefix = ROOT / ".cache" / f"seaweedfs-{VERSION}"
     if not (prefix / "bin" / "weed").exists():
-        if not shutil.which("micromamba"):
-            pytest.fail("SeaweedFS is installed from conda-forge; put micromamba on the PATH (tests/README.md)", False)
-        subprocess.run(
-            [
-                "micromamba",
-                "create",
-                "--yes",
-                "--quiet",
-                "--prefix",
-                prefix,
-                "--override-channels",
-                "--channel",
-                "conda-forge",
-                f"seaweedfs={VERSION}",
-            ],
-            check=True,
-        )
+        install_conda(prefix, f"seaweedfs={VERSION}")
     return prefix / "bin" / "weed"
-
-
-def free_ports(names):
-    probes = {name: socket.create_server(("127.0.0.1", 0)) for name in names}
-    ports = {name: probe.getsockname()[1] for name, probe in probes.items()}
-    for probe in probes.values():
-        probe.close()
-    return ports
 
 
 class S3Server:
@@ -68,9 +43,8 @@ class S3Server:
             check=True,
             capture_output=True,
         )
-        self._ports = free_ports(
-            f"{part}.port{kind}" for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")
-        )
+        names = [f"{part}.port{kind}" for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")]
+        self._ports = dict(zip(names, free_ports(len(names))))
         self.options = [
             "--backup-s3-endpoint",
             f"https://localhost:{self._ports['s3.port']}",

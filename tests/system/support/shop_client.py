@@ -1,12 +1,15 @@
-"""HTTP and database helpers of the security scenarios."""
+"""An HTTP client of a running shop. It needs only the standard library."""
 
 import dataclasses
 import http.client
 import json
 import random
-import subprocess
 import time
+import urllib.request
 import uuid
+
+from support.platforms import read_endpoints
+from support.waiting import TIMEOUT_SECONDS, observed, wait_for
 
 GOOD_CARD = "4242424242424242"
 
@@ -14,7 +17,7 @@ GOOD_CARD = "4242424242424242"
 @dataclasses.dataclass
 class Response:
     status: int
-    headers: http.client.HTTPMessage
+    headers: http.client.HTTPMessage = dataclasses.field(repr=False)
     text: str
 
     @property
@@ -36,14 +39,19 @@ def request(platform, method, path, body=None, headers=None, token=None, client=
         is_encoded = body is None or isinstance(body, (str, bytes))
         connection.request(method, path, body if is_encoded else json.dumps(body), headers)
         response = connection.getresponse()
-        return Response(response.status, response.headers, response.read().decode(errors="replace"))
+        text = response.read().decode(errors="replace")
+        return observed(f"{method} {path}", Response(response.status, response.headers, text))
     finally:
         connection.close()
 
 
 def random_card(prefix="453201"):
     """Returns a 16-digit number with this prefix and a valid check digit."""
-    digits = prefix + "".join(random.choices("0123456789", k=15 - len(prefix)))
+    return with_check_digit(prefix + "".join(random.choices("0123456789", k=15 - len(prefix))))
+
+
+def with_check_digit(digits):
+    """Appends the Luhn check digit to 15 digits."""
     return digits + str(-sum(sum(divmod(int(d) * (2 - i % 2), 10)) for i, d in enumerate(digits)) % 10)
 
 
@@ -68,17 +76,23 @@ def checkout(platform, body=None, key=None, headers=None, **options):
     return request(platform, "POST", "/v1/checkout", body or checkout_body(), headers, **options)
 
 
-def wait_for(condition, description, seconds=30):
-    """Polls `condition` and returns its first true result."""
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"timed out waiting for {description}"
-        time.sleep(0.1)
-    return result
+def accepted_checkout(platform, body, key=None, client=None):
+    """Retries like the storefront, and returns the 202 response."""
+    key = key or str(uuid.uuid4())
+
+    def attempt():
+        response = checkout(platform, body, key, client=client)
+        if response.status == 202:
+            return response
+        assert response.json["retryable"], repr(response)
+        time.sleep(int(response.headers["Retry-After"]))
+
+    return wait_for(attempt, "an accepted checkout", TIMEOUT_SECONDS, interval_seconds=0)
 
 
 def finished_order(platform, accepted):
     """Waits until the order of a 202 response has ended, and returns it as its customer sees it."""
+    assert accepted.status < 300, repr(accepted)
 
     def ended():
         order = request(
@@ -97,9 +111,14 @@ def admin_token(platform):
     return (platform.state / "admin.token").read_text().strip()
 
 
-def sql(platform, statement):
-    """Runs a statement as the owner of the database and returns the unaligned output."""
-    url = json.loads((platform.state / "endpoints.json").read_text())["database"]
-    return subprocess.run(
-        ["psql", url, "-XAtq", "-v", "ON_ERROR_STOP=1", "-c", statement], check=True, stdout=subprocess.PIPE, text=True
-    ).stdout.strip()
+def admin_request(platform, method, path, body=None):
+    """Sends one request to `path` under /admin/v1."""
+    return request(platform, method, "/admin/v1" + path, body, token=admin_token(platform))
+
+
+def read_metrics(platform, service):
+    endpoints = read_endpoints(platform)
+    address = (
+        endpoints["orchestrator_metrics"][0] if service == "orchestrator" else endpoints["services"][service]["metrics"]
+    )
+    return urllib.request.urlopen(f"http://{address}/metrics").read().decode()

@@ -13,13 +13,13 @@ import sys
 import tempfile
 import urllib.parse
 
-import pytest
-
 from support.browser_tests import node_runs_playwright
-from support.shop_client import wait_for
+from support.installation import install_conda
+from support.paths import ROOT
+from support.waiting import wait_for
 
 HERE = pathlib.Path(__file__).resolve().parent
-CACHE = HERE.parents[2] / ".cache" / "stripe"
+CACHE = ROOT / ".cache" / "stripe"
 SECRET_KEY = "sk_test_123"
 # Debian 12 has none of them. stripe-mock needs Go 1.22, seahaven Python 3.14, and Playwright Node.js 20.
 GO = "go-nocgo=1.26.3"
@@ -41,29 +41,9 @@ def _installed(name, pins, install):
     return folder
 
 
-def _conda(folder, *packages):
-    if not shutil.which("micromamba"):
-        pytest.fail(f"{packages[0]} is installed from conda-forge; put micromamba on the PATH (tests/README.md)", False)
-    subprocess.run(
-        [
-            "micromamba",
-            "create",
-            "--yes",
-            "--quiet",
-            "--prefix",
-            folder,
-            "--override-channels",
-            "--channel",
-            "conda-forge",
-            *packages,
-        ],
-        check=True,
-    )
-
-
 def conda_package(name, version):
     """Installs a package from conda-forge unless it is in the cache, and returns its environment's folder."""
-    return _installed(name, version, lambda folder: _conda(folder, f"{name}={version}"))
+    return _installed(name, version, lambda folder: install_conda(folder, f"{name}={version}"))
 
 
 def _python_with(requirements_name, create_environment):
@@ -91,7 +71,7 @@ def _python_with(requirements_name, create_environment):
 
 def _build_stripe_mock(folder):
     with tempfile.TemporaryDirectory(dir=CACHE) as work:
-        _conda(f"{work}/compiler", GO)
+        install_conda(f"{work}/compiler", GO)
         environment = {name: value for name, value in os.environ.items() if name != "GOROOT"} | {
             "GOBIN": str(folder),
             "GOPATH": f"{work}/path",
@@ -105,7 +85,7 @@ def path_with_npm():
     """Returns a PATH that has npm, and installs Node.js if the current one has none that runs Playwright."""
     if node_runs_playwright():
         return os.environ["PATH"]
-    return f"{_installed('node', NODE, lambda folder: _conda(folder, NODE)) / 'bin'}:{os.environ['PATH']}"
+    return f"{_installed('node', NODE, lambda folder: install_conda(folder, NODE)) / 'bin'}:{os.environ['PATH']}"
 
 
 class Double:
@@ -184,7 +164,7 @@ def stripe_mock():
 
 def seahaven():
     """Has Stripe's state machine, error codes and idempotency keys. It cannot complete a challenge."""
-    python = _python_with("seahaven.requirements.txt", lambda folder: _conda(folder, PYTHON, "pip"))
+    python = _python_with("seahaven.requirements.txt", lambda folder: install_conda(folder, PYTHON, "pip"))
     main = """
 import dataclasses, seahaven.http, seahaven_stripe_world.http_api
 def handle(context, request):  # The double does not know this parameter. stripe-mock validates it.

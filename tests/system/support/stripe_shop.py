@@ -6,19 +6,20 @@ import hmac
 import itertools
 import json
 import time
-import urllib.request
 import uuid
 
-from conftest import ROOT, temporary_platform
+from support.database import sql
 from support.fault_proxy import FaultProxy
-from support.shop_client import admin_token, request, sql, wait_for
+from support.paths import ROOT
+from support.platforms import temporary_platform
+from support.shop_client import admin_token, read_metrics, request
 from support.stripe_doubles import SECRET_KEY
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 WEBHOOK_SECRET = "whsec_current"
 APPROVED, DECLINED, CHALLENGED = "4242424242424242", "4000000000000341", "4000002760003184"
 BOOK = "bk_stripe"
 ENDED = ("completed", "failed", "canceled", "rejected")
-TIMEOUT_SECONDS = 300  # Only a failing test waits this long.
 
 
 def stripe_options(platform, api_url=None):
@@ -116,13 +117,7 @@ class StripeShop:
         return sql(self.platform, statement)
 
     def metrics(self, service):
-        endpoints = json.loads((self.platform.state / "endpoints.json").read_text())
-        address = (
-            endpoints["orchestrator_metrics"][0]
-            if service == "orchestrator"
-            else endpoints["services"][service]["metrics"]
-        )
-        return urllib.request.urlopen(f"http://{address}/metrics").read().decode()
+        return read_metrics(self.platform, service)
 
     def logs(self):
         return "".join(path.read_text(errors="replace") for path in (self.platform.state / "logs").glob("*.log*"))

@@ -14,10 +14,10 @@ import uuid
 
 import openapi_client as api
 
-from support.shop_client import random_card, wait_for
+from support.shop_client import random_card
+from support.waiting import TIMEOUT_SECONDS, wait_for
 
 URL, OPERATOR_TOKEN, FRAUD_MODEL, STRIPE_SHOP_URL, STRIPE_WEBHOOK_SECRET = sys.argv[1:]
-TIMEOUT_SECONDS = 300  # Only a failing test waits this long.
 BOOK = "bk_client"
 PRICE = api.Money(currency="EUR", minor=2500)
 EXCESS_CAPTURE_CARD = "4000009913000009"
@@ -68,7 +68,7 @@ class Client:
     def first_event(self, name, *arguments):
         """Returns the data of a stream's first event. The plain method would wait for the end of the stream."""
         with getattr(self.generated, f"{name}_without_preload_content")(*arguments) as response:
-            assert response.status == 200
+            assert response.status == 200, response.status
             line = next(line for line in iter(response.readline, b"") if line.startswith(b"data:"))
         succeeded.add(name)
         return line.removeprefix(b"data:").decode()

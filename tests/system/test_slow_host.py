@@ -203,7 +203,7 @@ def test_leader_transfer_is_repeated_after_a_stall_of_the_target(slow_shop):
     slow_shop.sell(rate=1, seconds=1)
     with subprocess.Popen(
         [
-            BIN / "bookstorectl",
+            BIN / "bookstore",
             "cluster",
             "transfer",
             str(EXECUTORS.index(target) + 1),

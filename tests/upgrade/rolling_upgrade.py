@@ -46,8 +46,8 @@ class Platform:
         self.options = options
         self.state = self.folder / "state"
 
-    def run(self, binary, *arguments, check=True):
-        command = [self.bin / binary, *arguments, "--state", self.state]
+    def run(self, *arguments, check=True):
+        command = [self.bin / "bookstore", *arguments, "--state", self.state]
         done = subprocess.run(command, capture_output=True, text=True, timeout=300)
         expect(done.returncode == 0 or not check, f"{' '.join(arguments)}: {done.stdout}{done.stderr}")
         return done.stdout
@@ -81,7 +81,7 @@ class Platform:
         return next(service for service in services if service["name"] == name)
 
     def cluster_status(self):
-        return json.loads(self.run("bookstorectl", "cluster", "status", "--json", check=False) or "{}")
+        return json.loads(self.run("cluster", "status", "--json", check=False) or "{}")
 
     def row(self, member):
         return next((row for row in self.cluster_status().get("members", ()) if row["id"] == member), {})
@@ -215,7 +215,7 @@ def main(binaries, ahead, *options):
         load.stop()
         expect(not load.error, load.error)
         expect(load.accepted > 100, f"only {load.accepted} orders were accepted")
-        print(platform.run("bookstore", "audit", "--wait", str(TIMEOUT_S)), end="")
+        print(platform.run("audit", "--wait", str(TIMEOUT_S)), end="")
         wait_for(platform.states_are_equal, "equal states")
         print(f"{load.accepted} orders were accepted during the upgrade, and all reached a final state")
     except AssertionError as failure:
@@ -224,7 +224,7 @@ def main(binaries, ahead, *options):
     finally:
         if load.is_alive():
             load.stop()
-        platform.run("bookstore", "down", check=False)
+        platform.run("down", check=False)
     shutil.rmtree(platform.folder)
     return 0
 

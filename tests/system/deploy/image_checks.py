@@ -17,7 +17,7 @@ SERVICES = [
     "transaction_verification",
     "suggestions",
 ]
-PROGRAMS = {"usr/bin/bookstore", "usr/bin/bookstorectl"} | {f"usr/libexec/bookstore/{name}" for name in SERVICES}
+PROGRAMS = {"usr/bin/bookstore"} | {f"usr/libexec/bookstore/{name}" for name in SERVICES}
 CONFINED = [
     "--network=none",
     "--read-only",
@@ -84,7 +84,7 @@ def test_user_can_write_only_to_mount_points(files):
     assert files.getmember("var/lib/bookstore").uid == 10001
 
 
-@pytest.mark.parametrize("program", ["bookstore", "bookstorectl", *SERVICES])
+@pytest.mark.parametrize("program", ["bookstore", *SERVICES])
 def test_program_starts_with_a_read_only_root(image, program):
     assert "Usage: " in podman("run", "--rm", *CONFINED, image, program, "--help").stdout
 

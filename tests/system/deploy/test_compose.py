@@ -107,7 +107,7 @@ class Shop:
 
     def completed_orders(self):
         return set(
-            re.findall(r"\bord_\w+", self.run("docker compose exec -T operator bookstorectl orders list completed"))
+            re.findall(r"\bord_\w+", self.run("docker compose exec -T operator bookstore orders list completed"))
         )
 
     def limits_are_per_forwarded_address(self):

@@ -195,6 +195,7 @@ def test_installation_starts_nothing_and_gives_each_user_only_its_own_secrets(ma
 
 
 def test_units_are_valid_and_hardened(machine):
+    assert machine.show("MemoryDenyWriteExecute") == ["yes"] * len(UNITS)
     assert machine.run("cd /usr/lib/systemd/system; systemd-analyze verify *bookstore*.{service,target,timer}") == ""
     for unit in [*UNITS, "bookstore-migrate.service"]:
         report = machine.run(f"systemd-analyze security --offline=true --threshold={EXPOSURE_MAX} {unit}")
@@ -262,9 +263,7 @@ def test_secrets_in_the_layout_of_a_kubernetes_volume_are_reloaded_after_a_swap(
         lambda: certificate in machine.run("openssl s_client -alpn h2 -connect 127.0.0.1:7105", check=False),
         "the new certificate",
     )
-    accepts_token = (
-        OPERATOR + "if bookstorectl orders list --token-file {}/operator/admin.token; then echo accepted; fi"
-    )
+    accepts_token = OPERATOR + "if bookstore orders list --token-file {}/operator/admin.token; then echo accepted; fi"
     wait_for(lambda: machine.run(accepts_token.format("/run/new")).endswith("accepted\n"), "the new token")
     assert not machine.run(accepts_token.format(SECRETS)).endswith("accepted\n")
     assert machine.show("MainPID") == processes

@@ -173,11 +173,11 @@ class Release:
         return float(sample[1]) if sample else 0
 
     def raft_status(self):
-        return json.loads(self.operator("bookstorectl", "cluster", "status", "--json"))
+        return json.loads(self.operator("bookstore", "cluster", "status", "--json"))
 
     def make_leader(self, member):
         if self.raft_status()["leader"] != member:
-            self.operator("bookstorectl", "cluster", "transfer", member)
+            self.operator("bookstore", "cluster", "transfer", member)
 
     def _workloads(self):
         return [

@@ -72,7 +72,7 @@ class Guide:
     def completed_orders(self):
         """Runs the audit and returns the IDs of the completed orders."""
         self.release.operator("bookstore", "audit", "--wait", "60")
-        return set(re.findall(r"ord_\w+", self.release.operator("bookstorectl", "orders", "list", "completed")))
+        return set(re.findall(r"ord_\w+", self.release.operator("bookstore", "orders", "list", "completed")))
 
     def certificate_expiry(self, pod):
         metrics = self.release.request((pod.address, PORTS[pod.component] + 1000), "GET", "/metrics")

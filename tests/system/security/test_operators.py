@@ -16,7 +16,6 @@ from support.paths import BIN
 from support.shop_client import admin_token, checkout, request
 from support.waiting import wait_for
 
-BOOKSTORECTL = BIN / "bookstorectl"
 OS_USER = "user:" + pwd.getpwuid(os.getuid()).pw_name
 
 
@@ -132,7 +131,7 @@ def test_restore_names_the_tokens_that_are_valid_again(platform):
 
 
 @pytest.mark.long
-def test_bookstorectl_verifies_the_certificate_and_the_host_name(tmp_path):
+def test_command_line_verifies_the_certificate_and_the_host_name(tmp_path):
     certificate, key, token = tmp_path / "certificate.pem", tmp_path / "key.pem", tmp_path / "token"
     subprocess.run(
         [
@@ -173,7 +172,7 @@ def test_bookstorectl_verifies_the_certificate_and_the_host_name(tmp_path):
         def run(host, *options):
             return subprocess.run(
                 [
-                    BOOKSTORECTL,
+                    BIN / "bookstore",
                     "orders",
                     "show",
                     "ord_" + "0" * 26,

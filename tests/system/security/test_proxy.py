@@ -90,7 +90,7 @@ def test_large_body_reaches_only_the_import_route(shop, proxy):
     assert proxy.send("POST", "/v1/checkout", body[:70_000], headers).status == 413
 
 
-def test_bookstorectl_works_over_https_only_with_the_certificate(shop, proxy):
+def test_command_line_works_over_https_only_with_the_certificate(shop, proxy):
     order = proxy.checkout()
     command = [
         *bookstore_command(),

@@ -5,13 +5,20 @@ import reactHooks from 'eslint-plugin-react-hooks';
 import globals from 'globals';
 import typescript from 'typescript-eslint';
 
+// Allows `const { omitted, ...rest } = object`.
+const UNUSED_VARIABLES = ['error', { ignoreRestSiblings: true }];
+
 export default defineConfig(
   js.configs.recommended,
-  { rules: { 'no-nested-ternary': 'error' } },
+  { rules: { 'no-nested-ternary': 'error', 'no-unused-vars': UNUSED_VARIABLES } },
   // The browser tests run in Node.js and pass functions to the page.
   { files: ['**/*.js'], languageOptions: { globals: globals.nodeBuiltin } },
-  { files: ['tests/pages/*.js', 'docs/*.js'], languageOptions: { globals: globals.browser } },
-  { files: ['**/*.{ts,tsx}'], extends: [typescript.configs.recommended] },
+  { files: ['tests/pages/*.js', 'docs/*.js', 'web/scripts/reload.js'], languageOptions: { globals: globals.browser } },
+  {
+    files: ['**/*.{ts,tsx}'],
+    extends: [typescript.configs.recommended],
+    rules: { '@typescript-eslint/no-unused-vars': UNUSED_VARIABLES },
+  },
   {
     files: ['web/**/*.{ts,tsx}'],
     plugins: { 'react-hooks': reactHooks },

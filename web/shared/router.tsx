@@ -11,6 +11,7 @@ import {
 import { flushSync } from 'react-dom';
 import { restoreScroll, saveScroll } from './scroll';
 import { SHOP_NAME, withBase, withoutBase } from './site';
+import { useLatestCallback } from './hooks';
 
 // The current URL, without the shop's sub-path, like every URL that this file takes.
 // `visit` increases with every navigation that does not stay on the same page.
@@ -91,11 +92,14 @@ export function useRouter(): Route {
     addEventListener('visibilitychange', onLeave, { signal }); // A hidden tab can be discarded without pagehide.
     return () => listeners.abort();
   }, []);
+  const focusNewPage = useLatestCallback(() => {
+    if (navigationKind === 'new') document.querySelector<HTMLElement>('main')?.focus({ preventScroll: true });
+  });
   // Scroll a new page to the top, and restore the previous position after Back or a reload.
   useLayoutEffect(() => {
-    if (navigationKind === 'new') document.querySelector<HTMLElement>('main')?.focus({ preventScroll: true });
+    focusNewPage();
     return restoreScroll(entryId());
-  }, [route.visit]);
+  }, [route.visit, focusNewPage]);
   return route;
 }
 

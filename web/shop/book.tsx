@@ -18,6 +18,7 @@ const RETRY_MS = 3000;
 // the book is cached.
 function useBook(id: string) {
   const [book, setBook] = useState<Book | 'not_found' | 'offline' | undefined>(cachedBook(id));
+  const returnCount = useReturnCount();
   useEffect(() => {
     let current = true;
     let retryTimer = 0;
@@ -38,7 +39,7 @@ function useBook(id: string) {
       current = false;
       clearTimeout(retryTimer);
     };
-  }, [id, useReturnCount()]);
+  }, [id, returnCount]);
   return book;
 }
 

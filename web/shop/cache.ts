@@ -1,5 +1,6 @@
 // Helpers for data that a page shows from memory and then refreshes.
 import { useEffect, useState } from 'react';
+import { useLatestCallback } from '../shared/hooks';
 
 // Sets an entry, and deletes the least recently set one if there are more than `capacity`.
 export function setNewest<Value>(cache: Map<string, Value>, key: string, value: Value, capacity: number) {
@@ -29,10 +30,12 @@ const optionalValues = new Map<string, unknown>();
 // and refreshes it. Ignores a failure, and loads nothing without a key.
 export function useOptional<Value>(key: string | undefined, load: () => Promise<Value>): Value | undefined {
   const [, rerender] = useState({});
+  const loadLatest = useLatestCallback(load);
+  const returnCount = useReturnCount();
   useEffect(() => {
     if (!key) return undefined;
     let current = true;
-    load().then(
+    loadLatest().then(
       (value) => {
         if (!current) return;
         setNewest(optionalValues, key, value, OPTIONAL_VALUES_MAX);
@@ -43,6 +46,6 @@ export function useOptional<Value>(key: string | undefined, load: () => Promise<
     return () => {
       current = false;
     };
-  }, [key, useReturnCount()]);
+  }, [key, returnCount, loadLatest]);
   return key ? (optionalValues.get(key) as Value | undefined) : undefined;
 }

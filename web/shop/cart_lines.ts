@@ -5,6 +5,7 @@ import { useReturnCount } from './cache';
 import { cart, offerOf, useStore, type Item, type Line } from './storage';
 import { conditionText, formatCalendarDate, money, valueName } from './components';
 import { t } from './messages';
+import { useStableList } from '../shared/hooks';
 
 const RETRY_MS = 3000;
 const OFFER_CHECK_MS = 5000;
@@ -101,7 +102,7 @@ export function useLines() {
   const [offline, setOffline] = useState(false);
   const returnCount = useReturnCount();
   const refresh = () => setRefreshCount((count) => count + 1);
-  const ids = items.map((item) => item.book_id);
+  const ids = useStableList(items.map((item) => item.book_id));
   useEffect(() => {
     let current = true;
     let retryTimer = 0;
@@ -120,7 +121,7 @@ export function useLines() {
       current = false;
       clearTimeout(retryTimer);
     };
-  }, [ids.join(), refreshCount, returnCount]);
+  }, [ids, refreshCount, returnCount]);
   const lines = items.map((item) => lineOf(item, books.get(item.book_id) ?? cachedBook(item.book_id)));
   useEffect(() => {
     for (const { item, quantity } of lines)

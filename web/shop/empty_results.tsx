@@ -69,16 +69,18 @@ function Subjects() {
 export function EmptyResults({ page, ...queryProps }: QueryProps & { page: BookPage }) {
   const { query } = queryProps;
   const [hints, setHints] = useState<Awaited<ReturnType<typeof countWithout>>[]>();
+  const queryText = `${query}`;
   useEffect(() => {
     let mounted = true;
-    Promise.all(activeFilters(query).map((name) => countWithout(name, query))).then(
+    const params = new URLSearchParams(queryText);
+    Promise.all(activeFilters(params).map((name) => countWithout(name, params))).then(
       (all) => mounted && setHints(all.filter(({ books }) => books > 0)),
       () => mounted && setHints([]),
     );
     return () => {
       mounted = false;
     };
-  }, [`${query}`]);
+  }, [queryText]);
 
   if (!hints) return null;
   if (hints.length) return <FilterHints {...queryProps} hints={hints} />;

@@ -54,7 +54,7 @@ export function Fulfilment({ order: { id, version, lines } }: { order: OwnOrder 
       );
     load();
     return () => controller.abort();
-  }, [version]);
+  }, [id, version]);
   return (
     <div className="fulfilment">
       <ul ref={list} tabIndex={-1}>

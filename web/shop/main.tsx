@@ -25,7 +25,7 @@ import { LOGO_URL, SHOP_NAME, withBase } from '../shared/site';
 
 // Loads a page's script on demand. Loading fails when the browser is offline or the server has a
 // newer build; in both cases the page is reloaded as soon as the server responds.
-const lazyPage = <Page extends ComponentType<any>>(select: (pages: typeof import('./purchase_pages')) => Page) =>
+const lazyPage = <Props extends object>(select: (pages: typeof import('./purchase_pages')) => ComponentType<Props>) =>
   lazy(() =>
     import('./purchase_pages').then(
       (pages) => ({ default: select(pages) }),

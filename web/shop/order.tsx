@@ -1,6 +1,6 @@
 // The order page: live status, progress, cancellation, fulfilment and the ordered books.
 import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
-import { type Problem, isOwn, isPermanent, readBook, stageOf, type Order, type OwnOrder } from './api';
+import { type Problem, isOwn, isPermanent, stageOf, type Order, type OwnOrder } from './api';
 import { brandName } from './card';
 import { Fulfilment } from './fulfilment';
 import { linkToken, orderRequest } from './order_link';
@@ -17,6 +17,8 @@ import { Totals, daysText } from './totals';
 import { Link, navigate, useTitle } from '../shared/router';
 import { orderNumber } from '../shared/order_number';
 import { useShop } from './shop_info';
+import { useOrderCovers } from './order_covers';
+import { useLatestCallback } from '../shared/hooks';
 
 const STEPS = ['accepted', 'executing', 'completed'] as const;
 const time = (text: string) =>
@@ -58,6 +60,18 @@ function chargedText({ totals, payment: { brand, last4 } }: OwnOrder): ReactNode
 }
 
 const LATE_MS = 15_000;
+
+// Returns true once the order has had its status for LATE_MS.
+function useIsLate(order?: Order): boolean {
+  const [late, setLate] = useState(false);
+  const waitedMs = useLatestCallback(() => (order ? Math.max(0, Date.now() - Date.parse(order.updated_at)) : 0));
+  useEffect(() => {
+    setLate(false);
+    const timer = setTimeout(() => setLate(true), LATE_MS - waitedMs());
+    return () => clearTimeout(timer);
+  }, [order?.status, waitedMs]);
+  return late;
+}
 
 // Returns the heading and explanation for the order's status. `late`: the status has not changed
 // for LATE_MS. `inCart`: one of its books is in the cart.
@@ -225,27 +239,10 @@ function Cancel({ order, applyOrder }: { order: Order; applyOrder: (order: Order
 // ---- Ordered books, which the server returns only to the order's customer ----
 
 function Books({ order }: { order: OwnOrder }) {
-  const [authors, setAuthors] = useState<Record<string, string[]>>();
-  useEffect(() => {
-    const shown = order.lines.slice(0, 4);
-    Promise.all(
-      shown.map(({ book_id }) =>
-        readBook(book_id).then(
-          (book) => book.authors,
-          () => [],
-        ),
-      ),
-    ).then((all) => setAuthors(Object.fromEntries(shown.map(({ book_id }, i) => [book_id, all[i]]))));
-  }, [order.id]);
+  const covers = useOrderCovers(order.lines);
   return (
     <section aria-label={t('order.books')}>
-      {authors && (
-        <Covers
-          books={order.lines
-            .slice(0, 4)
-            .map(({ book_id, title }) => ({ id: book_id, title, authors: authors[book_id] ?? [] }))}
-        />
-      )}
+      {covers && <Covers books={covers} />}
       <div className="summary">
         <ul>
           {order.lines.map(({ book_id, title, quantity, total, condition }) => (
@@ -321,20 +318,13 @@ export function OrderPage({ id }: { id: string }) {
   useShop(); // Renders again when the shop's time zone is known.
   const state = useStore();
   const storedOrder = state.placed.find((entry) => entry.id === id);
-  const status = typeof order === 'object' ? order.status : undefined;
+  const loaded = order === 'not_found' ? undefined : order;
   useTitle(t('order.title'));
-
-  const [late, setLate] = useState(false);
-  useEffect(() => {
-    setLate(false);
-    const waitedMs = typeof order === 'object' ? Math.max(0, Date.now() - Date.parse(order.updated_at)) : 0;
-    const timer = setTimeout(() => setLate(true), LATE_MS - waitedMs);
-    return () => clearTimeout(timer);
-  }, [id, status]);
-
-  useLayoutEffect(() => {
-    if (typeof order === 'object') settleOrder(order);
-  }, [id, status, storedOrder?.awaitsPayment]);
+  const late = useIsLate(loaded);
+  const settle = useLatestCallback(() => {
+    if (loaded) settleOrder(loaded);
+  });
+  useLayoutEffect(() => settle(), [id, loaded?.status, storedOrder?.awaitsPayment, settle]);
 
   if (order === 'not_found') {
     return (

@@ -5,6 +5,7 @@ import { EARLIER_ORDER_CODES, pollOrder, isSending, resolveAttempt } from './sub
 import { t, type MessageKey } from './messages';
 import { markSeen, useStore } from './storage';
 import { Link, type Route } from '../shared/router';
+import { useStableList } from '../shared/hooks';
 
 const CHECKOUT = '/cart/checkout';
 
@@ -20,15 +21,19 @@ const Alert = ({ message, link, href = CHECKOUT }: { message: MessageKey; link: 
 // current order page already tracks.
 function useOutcomes(path: string) {
   const { cart, placed } = useStore();
+  const key = cart?.key;
+  const attemptId = cart?.press?.id;
   useEffect(() => {
-    if (cart?.press) resolveAttempt(cart.key, cart.press.id);
-  }, [cart?.press?.id]);
-  const unfinished = placed.filter(({ id, items }) => items && path !== `/orders/${id}`).map(({ id }) => id);
+    if (key && attemptId) resolveAttempt(key, attemptId);
+  }, [key, attemptId]);
+  const unfinished = useStableList(
+    placed.filter(({ id, items }) => items && path !== `/orders/${id}`).map(({ id }) => id),
+  );
   useEffect(() => {
     const stop = new AbortController();
     for (const id of unfinished) pollOrder(id, stop.signal);
     return () => stop.abort();
-  }, [unfinished.join()]);
+  }, [unfinished]);
 }
 
 export function OrderAlerts({ path }: Route) {

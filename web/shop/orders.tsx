@@ -1,6 +1,6 @@
 // The order history of this browser's customer, or of an order link's address, newest first.
-import { useEffect, useRef, useState } from 'react';
-import { isPermanent, apiRequest, readBook, stageOf, type Order } from './api';
+import { useCallback, useEffect, useRef, useState } from 'react';
+import { isPermanent, apiRequest, stageOf, type Order } from './api';
 import { adoptLink, linkExpired, linkToken, orderRequest } from './order_link';
 import { SendForm } from './send_form';
 import { store, useStore } from './storage';
@@ -10,6 +10,7 @@ import { Link, useRoute, useTitle } from '../shared/router';
 import type { Schema } from '../shared/schema';
 import { orderNumber } from '../shared/order_number';
 import { useShop } from './shop_info';
+import { useOrderCovers } from './order_covers';
 
 const PAGE_SIZE = 10;
 
@@ -68,26 +69,10 @@ function Entry({ order }: { order: ListedOrder }) {
   const { id, created_at } = order;
   const status = stageOf(order);
   const lines = order.lines ?? [];
-  const [authors, setAuthors] = useState<string[][]>();
-  useEffect(() => {
-    Promise.all(
-      lines.slice(0, 4).map(({ book_id }) =>
-        readBook(book_id).then(
-          (book) => book.authors,
-          () => [],
-        ),
-      ),
-    ).then(setAuthors);
-  }, [id]);
+  const covers = useOrderCovers(lines);
   return (
     <li>
-      {authors ? (
-        <Covers
-          books={lines.slice(0, 4).map(({ book_id, title }, i) => ({ id: book_id, title, authors: authors[i] }))}
-        />
-      ) : (
-        <div className="standing" />
-      )}
+      {covers ? <Covers books={covers} /> : <div className="standing" />}
       <div>
         <h2>
           <Link href={`/orders/${id}`}>{formatDate(created_at)}</Link>
@@ -117,22 +102,23 @@ async function requestLink(email: string) {
   return t('orders.link.sent');
 }
 
-export function Orders() {
-  useShop(); // Renders again when the shop's time zone is known.
+// Returns the orders loaded so far. Starts again when this browser places an order or one of its orders ends.
+function useOrderHistory() {
   const [page, setPage] = useState<Page>();
   const [offline, setOffline] = useState(false);
-  const { cart, placed } = useStore();
+  const { placed } = useStore();
+  const newestId = placed[0]?.id;
+  const unfinishedCount = placed.filter(({ items }) => items).length;
   const route = useRoute(); // Changes when a link is opened in a tab that already shows this page.
-  useTitle(t('orders.title'));
   const lastRequest = useRef(0); // Responses to earlier requests are discarded.
-  const loadMore = async (previous: Page) => {
+  const loadMore = useCallback(async (previous: Page) => {
     const request = ++lastRequest.current;
     const next = await readOrders(previous.next_cursor).catch(() => undefined);
     if (request !== lastRequest.current) return 'superseded';
     setOffline(!next);
     if (next) setPage({ ...next, items: [...previous.items, ...next.items] });
     return next ? 'loaded' : 'failed';
-  };
+  }, []);
   useEffect(() => {
     adoptLink();
     let retryTimer = 0;
@@ -142,10 +128,18 @@ export function Orders() {
     };
     loadFirstPage();
     return () => {
-      lastRequest.current++;
+      lastRequest.current += 1;
       clearTimeout(retryTimer);
     };
-  }, [route, placed[0]?.id, placed.filter(({ items }) => items).length]);
+  }, [route, newestId, unfinishedCount, loadMore]);
+  return { page, offline, loadMore };
+}
+
+export function Orders() {
+  useShop(); // Renders again when the shop's time zone is known.
+  useTitle(t('orders.title'));
+  const { page, offline, loadMore } = useOrderHistory();
+  const { cart } = useStore();
   return (
     <main id="main" className="orders" tabIndex={-1} aria-busy={!page}>
       <h1>{t('orders.title')}</h1>

@@ -22,6 +22,7 @@ import {
   recipientOf,
   withCardErrors,
 } from './request';
+import { useLatestCallback } from '../shared/hooks';
 
 export interface FormNotice extends Notice {
   details?: { text: string; bookId?: string }[]; // Errors that belong to no form field.
@@ -89,7 +90,7 @@ function useRejection(element: FormElement, form: Form, refresh: () => void) {
   // Focus the first invalid field, or the notice if there is none.
   useEffect(() => {
     if (currentNotice) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice[tabindex]')?.focus();
-  }, [currentNotice]);
+  }, [currentNotice, element]);
 
   return { currentNotice, showRejection, showNotice: setCurrentNotice };
 }
@@ -98,14 +99,15 @@ function useRejection(element: FormElement, form: Form, refresh: () => void) {
 // attempt.
 function useOwnAttempt() {
   const [own, setOwn] = useState<{ id: string; lines: Line[]; lastCode?: string }>();
+  const ownId = own?.id;
   useEffect(() => {
-    if (!own) return undefined;
+    if (!ownId) return undefined;
     const slowTimer = setTimeout(() => setOwn((current) => current && { lastCode: 'slow', ...current }), SLOW_MS);
     return () => {
       clearTimeout(slowTimer);
-      attempts.stop(own.id, 'left');
+      attempts.stop(ownId, 'left');
     };
-  }, [own?.id]);
+  }, [ownId]);
 
   function begin(key: string, values: Values, lines: Line[], quote: Quote, method?: PaymentMethod) {
     const attempt = attempts.begin({
@@ -202,16 +204,19 @@ export function usePurchase(
   const placedOrder = placed.find((order) => key.current && order.key === key.current);
   const earlier = EARLIER_ORDER_CODES.includes(own.lastCode ?? '');
   const shouldRedirect = placedOrder !== undefined && !earlier && (pendingAtMount || own.id !== undefined);
+  const redirectId = shouldRedirect ? placedOrder.id : undefined;
+  useLayoutEffect(() => {
+    if (redirectId) navigate(`/orders/${redirectId}`, { replace: true });
+  }, [redirectId]);
 
-  useLayoutEffect(() => {
-    if (shouldRedirect) navigate(`/orders/${placedOrder.id}`, { replace: true });
-  }, [shouldRedirect]);
+  const attemptId = attempt?.id;
   useEffect(() => {
-    if (attempt) showNotice(undefined);
-  }, [attempt?.id]);
-  useLayoutEffect(() => {
+    if (attemptId) showNotice(undefined);
+  }, [attemptId, showNotice]);
+  const showStoredRejection = useLatestCallback(() => {
     if (untold) showRejection(untold.press === own.id ? untold : withoutFields(untold), own.lines);
-  }, [untold?.press]);
+  });
+  useLayoutEffect(() => showStoredRejection(), [untold?.press, showStoredRejection]);
   useEffect(() => cart.clearRejection, []);
 
   // Returns undefined during an attempt, and if another tab has changed the cart since this page was

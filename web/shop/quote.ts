@@ -6,6 +6,7 @@ import type { Form, Values } from './form';
 import { quoteRequest } from './request';
 import type { Line } from './storage';
 import type { useLines } from './cart_lines';
+import { useLatestCallback } from '../shared/hooks';
 
 const TYPING_MS = 150; // Delay before a request, because a region can be typed.
 const RETRY_MS = 3000;
@@ -62,8 +63,8 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
   const body = quoteRequest(form.values, lines, withPostalCode);
   const needed = Boolean(body.shipping_address.country) && body.items.length > 0;
 
-  useEffect(() => {
-    if (!needed || !ready) return undefined;
+  // Requests the quote for `inputs` until there is a response. Returns a function that stops.
+  const startRequests = useLatestCallback(() => {
     const stop = new AbortController();
     const onError = (error: unknown) => {
       if (stop.signal.aborted) return;
@@ -88,7 +89,8 @@ export function useQuote(form: Form, { lines, ready, refresh }: ReturnType<typeo
       stop.abort();
       clearTimeout(timer);
     };
-  }, [inputs, ready]);
+  });
+  useEffect(() => (needed && ready ? startRequests() : undefined), [inputs, needed, ready, startRequests]);
 
   const current = result?.inputs === inputs ? result : undefined;
   const { quote, problem } = current ?? {};

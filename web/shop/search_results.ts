@@ -106,9 +106,10 @@ export function useBooks(query: URLSearchParams) {
   const key = `${query}`;
   const [results, setResults] = useState({ page: resultCache.get(key), pageQuery: key, offline: false });
   const loader = useRef<ReturnType<typeof loadResults>>();
+  const returnCount = useReturnCount();
   useEffect(() => {
     loader.current = loadResults(
-      query,
+      new URLSearchParams(key),
       // For a large catalogue, the first response may not include the filter counts yet.
       (page) =>
         setResults((previous) => ({
@@ -119,7 +120,7 @@ export function useBooks(query: URLSearchParams) {
       () => setResults((previous) => ({ ...previous, offline: true })),
     );
     return loader.current.stop;
-  }, [key, useReturnCount()]);
+  }, [key, returnCount]);
   return { ...results, loadMore: async () => loader.current?.loadMore() };
 }
 

@@ -68,6 +68,7 @@ export function StripeCard({ publishableKey, total, readOnly, handle }: StripeCa
   const container = useRef<HTMLDivElement>(null);
   const lastTotal = useRef(total);
   lastTotal.current = total ?? lastTotal.current;
+  const hasTotal = lastTotal.current !== undefined;
   const [element, setElement] = useState<CardElement>();
   const [failed, setFailed] = useState(false);
   useEffect(() => {
@@ -86,21 +87,21 @@ export function StripeCard({ publishableKey, total, readOnly, handle }: StripeCa
       setElement((handle.current = undefined));
       node.remove();
     };
-  }, [publishableKey, !lastTotal.current, failed]);
+  }, [publishableKey, hasTotal, failed, handle]);
+  const { minor, currency } = total ?? {};
   useEffect(() => {
-    if (total) handle.current?.setTotal(total);
-  }, [element, total?.minor, total?.currency]);
-  useEffect(() => handle.current?.setReadOnly(readOnly), [element, readOnly]);
+    if (minor !== undefined && currency) handle.current?.setTotal({ minor, currency });
+  }, [element, minor, currency, handle]);
+  useEffect(() => handle.current?.setReadOnly(readOnly), [element, readOnly, handle]);
   return (
     <div>
       <div ref={container} />
-      {failed ? (
+      {failed && (
         <p className="notice bad" role="alert">
           <span>{t('payment.load_failed')}</span> <a href="">{t('shop.reload')}</a>
         </p>
-      ) : (
-        !element && <p className="soft">{t(lastTotal.current ? 'payment.loading' : 'payment.needs_total')}</p>
       )}
+      {!failed && !element && <p className="soft">{t(hasTotal ? 'payment.loading' : 'payment.needs_total')}</p>}
     </div>
   );
 }

@@ -4,10 +4,15 @@ export const TIMELINE_ID = 'ord_01MA638WQ4RZ0V6CM2JT5XKD9A';
 const iso = (at) => new Date(at).toISOString();
 const group = (orders, oldest_at = null) => ({ orders, oldest_at });
 
+function roleOf(id, leader, unreachable) {
+  if (unreachable) return 'unreachable';
+  return id === leader ? 'leader' : 'follower';
+}
+
 const member = (id, leader, unreachable) => ({
   id,
   address: `127.0.0.1:720${id}`,
-  role: unreachable ? 'unreachable' : id === leader ? 'leader' : 'follower',
+  role: roleOf(id, leader, unreachable),
   term: 41,
   last: 184223,
   committed: 184223,
@@ -73,12 +78,11 @@ export async function mockEvents(page, scene) {
 
 export const SCENES = {
   healthy: () => ({}),
-  'leader failure': (ago) =>
-    ago > 60
-      ? {}
-      : ago > 58
-        ? { leader: null, unreachable: [1], accepted: 0, refused: 12 }
-        : { leader: 2, unreachable: [1] },
+  'leader failure': (ago) => {
+    if (ago > 60) return {};
+    if (ago > 58) return { leader: null, unreachable: [1], accepted: 0, refused: 12 };
+    return { leader: 2, unreachable: [1] };
+  },
   'no quorum': (ago) => (ago > 30 ? {} : { leader: null, unreachable: [1, 3], accepted: 0, refused: 40 }),
   'payment down': (ago) => (ago > 20 ? {} : { missing: ['payment'], accepted: 0, refused: 40 }),
   'no order yet': () => ({ accepted: 0, stuck: 0, reviews: 0, hasOrders: false }),

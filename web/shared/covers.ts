@@ -55,13 +55,7 @@ export function cover({
 }): Drawing & { width: number; background: string } {
   const random = createRandom(id);
   const [background, ink, accent] = pick(PALETTES, random);
-  const designs: ((task: DesignInput) => Drawing)[] = VERTICAL_SCRIPT.test(title)
-    ? [verticalLabel]
-    : LATIN.test(title)
-      ? [poster, label, initial, letterChart, plain, tiles, disc]
-      : GREEK_OR_CYRILLIC.test(title)
-        ? [poster, label, letterChart, plain, tiles]
-        : [label, plain, tiles, disc];
+  const designs = designsFor(title);
   const short = LATIN.test(title) && /^\S{3,9}$/.test(title) && random() < 0.4;
   const design = short ? repeatedTitle : designs[hash(authors[0] ?? title) % designs.length];
   // Omit the subtitle: "Faust", not "Faust. Der Tragödie erster Teil".
@@ -85,10 +79,18 @@ export function cover({
 
 // ---- Designs ----
 
+// Returns the designs that suit the title's script.
+function designsFor(title: string): ((input: DesignInput) => Drawing)[] {
+  if (VERTICAL_SCRIPT.test(title)) return [verticalLabel];
+  if (LATIN.test(title)) return [poster, label, initial, letterChart, plain, tiles, disc];
+  if (GREEK_OR_CYRILLIC.test(title)) return [poster, label, letterChart, plain, tiles];
+  return [label, plain, tiles, disc];
+}
+
 // Poster lettering: each line is stretched to the cover's width, or to its height if rotated.
 function poster({ name, authors, ink, accent, random }: DesignInput): Drawing {
   const height = 304;
-  const [, article = '', rest] = name.toUpperCase().match(ARTICLE) ?? [, , name.toUpperCase()];
+  const [, article = '', rest] = name.toUpperCase().match(ARTICLE) ?? ['', '', name.toUpperCase()];
   const words = rest.split(rest.includes(' ') ? ' ' : /(?<=-)/);
   const gap = rest.normalize('NFD') === rest ? 7 : 17; // Leave room for accents above capitals.
   const top = MARGIN + (article ? 22 : 0);
@@ -220,8 +222,8 @@ function initial({ name, authors, ink, accent, random }: DesignInput): Drawing {
   const descender = letter === 'J' ? 0.2 : 0;
   const size = (height - bottom - 14) / (0.62 + descender);
   const letterWidth = measure(letter, 'arapey') * size;
-  const x =
-    letterWidth < COLUMN ? (WIDTH - letterWidth) / 2 : random() < 0.5 ? WIDTH - letterWidth * 0.9 : -letterWidth * 0.06;
+  const clippedX = () => (random() < 0.5 ? WIDTH - letterWidth * 0.9 : -letterWidth * 0.06);
+  const x = letterWidth < COLUMN ? (WIDTH - letterWidth) / 2 : clippedX();
   return {
     height,
     shapes: [text(letter, { x, y: height + 1 - descender * size, size, face: 'arapey', fill: accent }), ...shapes],
@@ -426,7 +428,8 @@ const ARTICLE = /^(The |An? |L[ae]s? |L'|D[aeioy][rsen]? |El |Il |Et |O )(.+)$/i
 
 // Returns the width of a line in em. Characters without a known advance width are estimated.
 function measure(line: string, face: Face): number {
-  const fallbackWidth = FULL_WIDTH.test(line) ? 1 : face === 'bebas' ? 0.41 : 0.62;
+  const averageWidth = face === 'bebas' ? 0.41 : 0.62;
+  const fallbackWidth = FULL_WIDTH.test(line) ? 1 : averageWidth;
   return sum([...line].map((letter) => ADVANCES[face][baseLetter(letter).charCodeAt(0) - 32] ?? fallbackWidth));
 }
 

@@ -1,7 +1,7 @@
 // The cart page. Removing a line can be undone.
 import { useEffect, useRef, useState } from 'react';
 import { noteOf, titleOf, total, useLines } from './cart_lines';
-import { cart, isPersistent, type Item, type Line as CartLine } from './storage';
+import { cart, isPersistent, type Line as CartLine } from './storage';
 import { Cover, Title, bookUrl, money, formatSum, offerText } from './components';
 import { isEnter, withAsciiDigits } from './digits';
 import { rich, t } from './messages';
@@ -148,16 +148,11 @@ function Sum({ lines }: { lines: CartLine[] }) {
   );
 }
 
-export function CartPage() {
-  const { lines, offline } = useLines();
+// Removal with undo. In `shown`, a removed line keeps its position among `lines`.
+function useRemoval(lines: CartLine[]) {
   // `before` is the id of the book on the following line.
   const [removed, setRemoved] = useState<{ line: CartLine; before?: string }[]>([]);
   const [restoredId, setRestoredId] = useState<string>();
-  useTitle(t('cart.title'));
-  useEffect(() => {
-    import('./purchase_pages').catch(() => {});
-  }, []); // Preload the next page.
-
   const shown: { line: CartLine; isRemoved: boolean }[] = lines.map((line) => ({ line, isRemoved: false }));
   for (const { line, before } of removed) {
     if (lines.some(({ item }) => item.book_id === line.item.book_id)) continue; // Another tab added it again.
@@ -172,13 +167,26 @@ export function CartPage() {
     ]);
     cart.set(cart.items().filter((item) => item.book_id !== line.item.book_id));
   };
-  const restore = (item: Item, before?: string) => {
+  const restore = (line: CartLine) => {
+    const { item } = line;
+    const before = removed.find((other) => other.line === line)?.before;
     const items = cart.items().filter((other) => other.book_id !== item.book_id);
     const index = items.findIndex((other) => other.book_id === before);
     cart.set(index < 0 ? [...items, item] : [...items.slice(0, index), item, ...items.slice(index)]);
     setRemoved(removed.filter((other) => other.line.item.book_id !== item.book_id));
     setRestoredId(item.book_id);
   };
+
+  return { shown, restoredId, remove, restore };
+}
+
+export function CartPage() {
+  const { lines, offline } = useLines();
+  const { shown, restoredId, remove, restore } = useRemoval(lines);
+  useTitle(t('cart.title'));
+  useEffect(() => {
+    import('./purchase_pages').catch(() => {});
+  }, []); // Preload the next page.
 
   return (
     <main id="main" className="cart" tabIndex={-1}>
@@ -195,11 +203,7 @@ export function CartPage() {
               <li key={line.item.book_id} className="line gone">
                 <p>
                   {rich('cart.removed', { title: <Title title={titleOf(line)} language={line.book?.language} /> })}{' '}
-                  <button
-                    className="button text"
-                    autoFocus
-                    onClick={() => restore(line.item, removed.find((other) => other.line === line)?.before)}
-                  >
+                  <button className="button text" autoFocus onClick={() => restore(line)}>
                     {t('cart.undo')}
                   </button>
                 </p>

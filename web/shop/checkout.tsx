@@ -1,156 +1,24 @@
 // The checkout page: delivery, billing details, card and total in a single form.
 import { useRef, useState, type ReactNode } from 'react';
 import { defaultCountry } from './address';
-import type { ShopInfo } from './api';
+import type { Quote, ShopInfo } from './api';
 import { DeliveryOptions, VoucherField } from './checkout_choices';
-import { Address, Field, useForm, type Form, type Values } from './form';
+import { useForm, type Values } from './form';
 import { cart, type Line, type SubmitAttempt } from './storage';
-import { noteOf, titleOf, useLines } from './cart_lines';
-import { Covers, Title, money, offerText } from './components';
-import { rich, t } from './messages';
-import { SandboxCard, StripeCard } from './payment/card_fields';
+import { useLines } from './cart_lines';
+import { money } from './components';
+import { t } from './messages';
 import { Link, useTitle } from '../shared/router';
 import { fieldsNotice, notice } from './problems';
-import { contentsOf, usePurchase, type Card, type FormNotice } from './purchase';
+import { contentsOf, usePurchase } from './purchase';
 import { useQuote, withQuotedPrices } from './quote';
 import { RecipientFacts } from './recipient';
-import { BILLING, SHIPPING, billingSameAsShipping } from './request';
+import { BILLING, SHIPPING } from './request';
 import { LegalLinks, useShop } from './shop_info';
 import { Totals } from './totals';
-
-const LineTitle = ({ line }: { line: Line }) => <Title title={titleOf(line)} language={line.book?.language} />;
-
-function SummaryLine({ line }: { line: Line }) {
-  const { book, quantity } = line;
-  if (!quantity)
-    return (
-      <li>
-        <p>
-          <s>
-            <LineTitle line={line} />
-          </s>
-        </p>
-        <p className="number">{t('checkout.not_included')}</p>
-      </li>
-    );
-  const offer = book && [offerText(book), book.condition_note].filter(Boolean).join(' · ');
-  return (
-    <li>
-      <p>
-        <LineTitle line={line} />
-        {quantity > 1 && <span className="soft"> × {quantity}</span>}
-        {offer && <span className="used-copy small soft"> {offer}</span>}
-      </p>
-      <p className="number">{book && money({ ...book.price, minor: book.price.minor * quantity })}</p>
-    </li>
-  );
-}
-
-const Summary = ({ lines, children }: { lines: Line[]; children?: ReactNode }) => (
-  <aside className="summary" aria-label={t('checkout.summary')}>
-    <Covers books={lines.flatMap(({ book, quantity }) => (book && quantity > 0 ? book : []))} />
-    <ul>
-      {lines.map((line) => (
-        <SummaryLine key={line.item.book_id} line={line} />
-      ))}
-    </ul>
-    {children}
-  </aside>
-);
-
-// Lists how the order differs from what the shopper chose. It stands next to the order button, because
-// on a phone the summary is out of view by then. `cartChanged`: the cart was changed outside this page.
-function Changes({ lines, cartChanged }: { lines: Line[]; cartChanged: boolean }) {
-  const changed = lines.filter(noteOf);
-  if (!changed.length && !cartChanged) return null;
-  return (
-    <div className="notice wait changes" role="status">
-      <p>{t(cartChanged ? 'checkout.cart_changed' : 'checkout.changes')}</p>
-      {(cartChanged ? lines : changed).map((line) => (
-        <p key={line.item.book_id}>
-          {rich('checkout.change', {
-            title: <LineTitle line={line} />,
-            note:
-              line.most === 0 && line.book
-                ? t('checkout.sold_out')
-                : noteOf(line) || t('checkout.copies', { count: line.quantity }),
-          })}
-        </p>
-      ))}
-    </div>
-  );
-}
-
-// `locked` disables the fields during a submit attempt, because edits would not be part of the
-// order.
-interface FieldsetProps {
-  form: Form;
-  locked: boolean;
-}
-
-// The e-mail address belongs to the `shipping` section, so that one autofill choice fills all fields.
-// With type="email", Chromium would convert an international domain to Punycode.
-const DeliveryFields = ({ form, locked, served }: FieldsetProps & { served: string[] }) => (
-  <fieldset disabled={locked}>
-    <legend>{t('checkout.delivery')}</legend>
-    <Field
-      form={form}
-      name="/customer/email"
-      label={t('checkout.email')}
-      inputMode="email"
-      autoComplete="shipping email"
-      autoCapitalize="none"
-      autoCorrect="off"
-      spellCheck={false}
-    />
-    <Field form={form} name={`${SHIPPING}/name`} label={t('checkout.name')} autoComplete="shipping name" dir="auto" />
-    <Address form={form} prefix={SHIPPING} purpose="shipping" served={served} />
-  </fieldset>
-);
-
-// The card of an attempt without an outcome, which the next attempt uses again.
-const SavedCard = ({ card: { saved, discard } }: { card: Card }) => (
-  <p>
-    {t('payment.saved_card', { last4: saved?.last4 })}{' '}
-    <button type="button" className="button text" onClick={discard}>
-      {t('order.other_card')}
-    </button>
-  </p>
-);
-
-function PaymentFields({ form, locked, children }: FieldsetProps & { children: ReactNode }) {
-  const same = billingSameAsShipping(form.values);
-  return (
-    <fieldset disabled={locked}>
-      <legend>{t('checkout.payment')}</legend>
-      <label className="tick">
-        <input
-          type="checkbox"
-          checked={same}
-          onChange={({ target }) => {
-            form.set('same', target.checked ? 'yes' : 'no');
-            // Default to the shipping country.
-            if (!form.values[`${BILLING}/line1`]) form.set(`${BILLING}/country`, form.values[`${SHIPPING}/country`]);
-          }}
-        />{' '}
-        {t('checkout.same_address')}
-      </label>
-      {!same && (
-        <div id="bill">
-          <Field
-            form={form}
-            name="/customer/name"
-            label={t('checkout.billing_name')}
-            autoComplete="billing name"
-            dir="auto"
-          />
-          <Address form={form} prefix={BILLING} purpose="billing" />
-        </div>
-      )}
-      {children}
-    </fieldset>
-  );
-}
+import type { FormNotice } from './purchase_notices';
+import { CardFields, DeliveryFields, PaymentFields } from './checkout_fields';
+import { Changes, Summary } from './checkout_summary';
 
 // The notice above the order button. Once the shopper starts correcting fields, the count is
 // updated without role="alert", so that screen readers do not interrupt typing. Errors about
@@ -258,34 +126,18 @@ function initialValues(saved: Values, served: string[]): Values {
 function NoTotal({ pending, problem }: ReturnType<typeof useQuote>) {
   const has = (code: string) => problem?.errors.some((error) => error.code === code);
   if (has('country_not_served')) return <p className="state bad">{t('field.country.country_not_served')}</p>;
-  return problem && !has('region_required') && !has('postal_code_required') ? null : (
-    <p className="soft">{t(pending ? 'totals.loading' : 'totals.needs_address')}</p>
-  );
+  if (problem && !has('region_required') && !has('postal_code_required')) return null;
+  return <p className="soft">{t(pending ? 'totals.loading' : 'totals.needs_address')}</p>;
 }
 
-function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnType<typeof useLines> }) {
-  const form = useForm((saved) => initialValues(saved, shop.countries));
-  const element = useRef<HTMLFormElement>(null);
-  const pricing = useQuote(form, cartLines);
-  const { quote, shown } = pricing;
-  const publishableKey = shop.payment.publishable_key;
-  const quotedLines = withQuotedPrices(cartLines.lines, quote);
-  const purchase = usePurchase(
-    element,
-    form,
-    { ...cartLines, lines: quotedLines },
-    pricing,
-    shop.payment.provider === 'stripe',
-  );
-  const { attempt, isOwnAttempt, placedOrder, earlier, preparing, card, submit, stop } = purchase;
-  const currentNotice = !attempt && (cartLines.offline || pricing.offline) ? notice('offline') : purchase.currentNotice;
-  const lines = attempt?.lines ?? quotedLines;
-  const price = attempt?.price ?? shown;
-  const submitting = attempt !== undefined;
-  const locked = submitting || preparing;
-  const contents = contentsOf(cartLines.lines.map(({ item }) => item));
-  const [contentsAtMount] = useState(contents);
+function buttonText(attempt?: SubmitAttempt, quote?: Quote): string {
+  if (attempt) return t(attempt.stop ? 'checkout.checking' : 'checkout.placing');
+  return quote ? t('checkout.buy_for', { total: money(quote.totals.grand) }) : t('checkout.buy');
+}
 
+// Returns the page that replaces the form while nothing can be ordered, or else undefined.
+function pageWithoutForm(purchase: ReturnType<typeof usePurchase>, lines: Line[], currentNotice?: FormNotice) {
+  const { attempt, isOwnAttempt, placedOrder, earlier, stop } = purchase;
   if (placedOrder?.awaitsPayment)
     return <Placeholder text={t('alert.unpaid')} link={t('alert.pay_or_cancel')} href={`/orders/${placedOrder.id}`} />;
   if (placedOrder)
@@ -318,6 +170,34 @@ function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnTy
       </Placeholder>
     );
   }
+  return undefined;
+}
+
+function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnType<typeof useLines> }) {
+  const form = useForm((saved) => initialValues(saved, shop.countries));
+  const element = useRef<HTMLFormElement>(null);
+  const pricing = useQuote(form, cartLines);
+  const { quote, shown } = pricing;
+  const publishableKey = shop.payment.publishable_key;
+  const quotedLines = withQuotedPrices(cartLines.lines, quote);
+  const purchase = usePurchase(
+    element,
+    form,
+    { ...cartLines, lines: quotedLines },
+    pricing,
+    shop.payment.provider === 'stripe',
+  );
+  const { attempt, preparing, card, submit, stop } = purchase;
+  const currentNotice = !attempt && (cartLines.offline || pricing.offline) ? notice('offline') : purchase.currentNotice;
+  const lines = attempt?.lines ?? quotedLines;
+  const price = attempt?.price ?? shown;
+  const submitting = attempt !== undefined;
+  const locked = submitting || preparing;
+  const contents = contentsOf(cartLines.lines.map(({ item }) => item));
+  const [contentsAtMount] = useState(contents);
+
+  const replacement = pageWithoutForm(purchase, lines, currentNotice);
+  if (replacement) return replacement;
   return (
     <Page>
       <Summary lines={lines}>
@@ -334,18 +214,13 @@ function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnTy
         <DeliveryFields form={form} locked={locked} served={shop.countries} />
         {shown && <DeliveryOptions form={form} quote={shown} locked={locked} />}
         <PaymentFields form={form} locked={locked}>
-          {card.saved ? (
-            <SavedCard card={card} />
-          ) : publishableKey ? (
-            <StripeCard
-              publishableKey={publishableKey}
-              total={quote?.totals.grand}
-              readOnly={submitting}
-              handle={card.element}
-            />
-          ) : (
-            <SandboxCard form={form} />
-          )}
+          <CardFields
+            form={form}
+            card={card}
+            publishableKey={publishableKey}
+            total={quote?.totals.grand}
+            readOnly={submitting}
+          />
         </PaymentFields>
         {currentNotice && (
           <NoticeBox currentNotice={currentNotice} invalidCount={Object.keys(form.fieldErrors).length} lines={lines} />
@@ -355,11 +230,7 @@ function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnTy
           {price ? <Totals {...price} /> : <NoTotal {...pricing} />}
         </div>
         <button type="submit" className="button" aria-disabled={locked || !cartLines.ready || pricing.pending}>
-          {attempt
-            ? t(attempt.stop ? 'checkout.checking' : 'checkout.placing')
-            : quote
-              ? t('checkout.buy_for', { total: money(quote.totals.grand) })
-              : t('checkout.buy')}
+          {buttonText(attempt, quote)}
         </button>
         <StopTrying stop={stop} />
         <p className="legal-links small">

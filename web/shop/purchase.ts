@@ -1,69 +1,23 @@
-// React hooks that connect the checkout form to the submit attempt and select the notice to show.
+// React hooks that connect the checkout form to the submit attempt.
 import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react';
 import { flushSync } from 'react-dom';
 import type { FieldError, Quote } from './api';
 import { EARLIER_ORDER_CODES, runAttempt, isSending, newLease } from './submit_attempt';
 import { currentValues, type Form, type Values } from './form';
-import { cart, store, attempts, useStore, type Item, type Line, type SubmitAttempt, type Rejection } from './storage';
-import { hasChangedOffer, titleOf, type useLines } from './cart_lines';
+import { cart, store, attempts, useStore, type Item, type Line, type Rejection } from './storage';
+import { hasChangedOffer, type useLines } from './cart_lines';
 import { applyNewVoucher } from './checkout_choices';
 import { t } from './messages';
-import { sandboxMethod } from './payment/card_fields';
-import { saveMethod, savedMethod, type CardElement, type PaymentMethod } from './payment/method';
+import { saveMethod, type PaymentMethod } from './payment/method';
 import { dropVoucher, voucherErrorOf, type useQuote } from './quote';
 import { navigate } from '../shared/router';
-import { fieldsNotice, itemMessage, notice, type Notice } from './problems';
-import {
-  billingOf,
-  fieldOf,
-  validateLocally,
-  buildRequest,
-  fieldMessages,
-  recipientOf,
-  withCardErrors,
-} from './request';
+import { notice } from './problems';
+import { fieldOf, validateLocally, buildRequest, fieldMessages, recipientOf, withCardErrors } from './request';
 import { useLatestCallback } from '../shared/hooks';
-
-export interface FormNotice extends Notice {
-  details?: { text: string; bookId?: string }[]; // Errors that belong to no form field.
-  fields?: number; // Number of invalid fields at the time of the rejection.
-}
+import { useCard } from './payment/use_card';
+import { cartNotice, pendingNotice, rejectionNotice, type FormNotice } from './purchase_notices';
 
 const SLOW_MS = 3000; // Time without a response before the "slow" notice appears.
-
-const isDecline = ({ code }: FieldError) => code === 'card_declined' || code === 'processing_error';
-
-// `sent` holds the lines of the rejected request, to which the pointers refer by position.
-const itemDetails = (errors: FieldError[], sent: Line[]) =>
-  errors.flatMap(({ pointer, code }) => {
-    const line: Line | undefined = sent.filter(({ quantity }) => quantity > 0)[Number(pointer.split('/')[2])];
-    const text = pointer.startsWith('/items') && itemMessage(code, line && titleOf(line));
-    return text ? { text, bookId: line?.item.book_id } : [];
-  });
-
-function rejectionNotice(
-  { code, errors, orderId }: Rejection,
-  otherErrors: FieldError[],
-  fields: number,
-  sent: Line[],
-): FormNotice {
-  if (!fields && voucherErrorOf({ code, errors })) return notice('voucher_rejected');
-  const cartInvalid = code === 'validation_failed' && otherErrors.some(({ pointer }) => pointer.startsWith('/items'));
-  return {
-    ...(fields > 0 && !errors.some(isDecline)
-      ? { ...fieldsNotice(fields), fields }
-      : notice(cartInvalid ? 'books' : code)),
-    ...(EARLIER_ORDER_CODES.includes(code) && orderId && { link: [t('checkout.see_order'), `/orders/${orderId}`] }),
-    details: itemDetails(otherErrors, sent),
-    ...(code === 'order_lost' && orderId && { details: [{ text: t('checkout.order_number', { id: orderId }) }] }),
-  };
-}
-
-// Returns the notice for a quote that was rejected because of the cart. The totals explain the other rejections.
-const cartNotice = (problem: Rejection | undefined, lines: Line[]) =>
-  problem && !problem.errors.some(({ pointer }) => pointer.includes('_address'))
-    ? rejectionNotice(problem, problem.errors, 0, lines)
-    : undefined;
 
 export const contentsOf = (items: Item[]) => items.map(({ book_id, quantity }) => `${book_id} ${quantity}`).join();
 
@@ -133,40 +87,33 @@ const withoutFields = ({ code, ...rest }: Rejection): Rejection => ({
   errors: [],
 });
 
-// Returns the notice for an unresolved attempt, or undefined if there is nothing to report yet.
-function pendingNotice(attempt: SubmitAttempt, own: { id?: string; lastCode?: string }): FormNotice | undefined {
-  if (!isSending(attempt)) return notice('checking');
-  if (attempt.id !== own.id) return notice('other_tab');
-  return own.lastCode ? notice(own.lastCode) : undefined;
+// Returns the order for this page's cart. Navigates to it if this page `submitted` it or was opened during its
+// attempt, unless an `earlier` request created it.
+function usePlacedOrder({ earlier, submitted }: Record<'earlier' | 'submitted', boolean>) {
+  const { cart: storedCart, placed } = useStore();
+  const attempt = storedCart?.press;
+  // Placed while this page was loading.
+  const unseenOrder = storedCart ? undefined : placed.find(({ unseen }) => unseen);
+  const [pendingAtMount] = useState(Boolean(attempt ?? unseenOrder));
+  const key = useRef((storedCart ?? unseenOrder)?.key); // Identifies the order after the cart is deleted.
+  if (attempt) key.current = storedCart?.key;
+  const placedOrder = placed.find((order) => key.current && order.key === key.current);
+  const shouldRedirect = placedOrder !== undefined && !earlier && (pendingAtMount || submitted);
+  const redirectId = shouldRedirect ? placedOrder.id : undefined;
+  useLayoutEffect(() => {
+    if (redirectId) navigate(`/orders/${redirectId}`, { replace: true });
+  }, [redirectId]);
+  return placedOrder;
 }
 
-// The card for the next attempt. `saved` is the method of an undecided attempt, which is sent again
-// until `discard()`. `element` holds Stripe's card fields. `methodFor` resolves with the method, with
-// undefined for a sandbox card that is sent as it is, or with an error.
-function useCard(usesStripe: boolean, lastRejection: Parameters<typeof savedMethod>[0]) {
-  const element = useRef<CardElement>();
-  const saved = savedMethod(lastRejection);
-  const discard = () => {
-    saveMethod('');
-    cart.clearRejection();
-  };
-  async function methodFor(values: Values): Promise<PaymentMethod | { error?: string } | undefined> {
-    if (saved || !usesStripe) return saved ?? sandboxMethod(values);
-    const logFailure = (error: unknown) => {
-      console.error('Stripe.js could not create the payment method', error);
-      return {};
-    };
-    return element.current?.createMethod(billingOf(values)).catch(logFailure) ?? { error: t('payment.not_ready') };
-  }
-  return {
-    element,
-    saved,
-    discard,
-    methodFor,
-    sendsDetails: (values: Values) => !saved && !usesStripe && !sandboxMethod(values),
-  };
+// Returns undefined during an attempt, and if another tab has changed the cart since this page was
+// rendered.
+function keyToSubmit(lines: Line[]) {
+  const current = store.read().cart;
+  return current && !current.press && contentsOf(current.items) === contentsOf(lines.map(({ item }) => item))
+    ? current.key
+    : undefined;
 }
-export type Card = ReturnType<typeof useCard>;
 
 // Drives the checkout page and navigates to the order once it is placed. Returns:
 // - `attempt`: the unresolved attempt of any tab; `isOwnAttempt` if this page started it.
@@ -182,8 +129,7 @@ export function usePurchase(
   pricing: ReturnType<typeof useQuote>,
   usesStripe: boolean,
 ) {
-  const { cart: storedCart, placed } = useStore();
-  const { press: attempt, untold } = storedCart ?? {};
+  const { press: attempt, untold } = useStore().cart ?? {};
   const reload = () => {
     refresh();
     pricing.renew();
@@ -196,18 +142,8 @@ export function usePurchase(
   latestQuote.current = pricing.shown;
   const own = useOwnAttempt();
   const [preparing, setPreparing] = useState(false);
-  // Placed while this page was loading.
-  const unseenOrder = storedCart ? undefined : placed.find(({ unseen }) => unseen);
-  const [pendingAtMount] = useState(Boolean(attempt ?? unseenOrder));
-  const key = useRef((storedCart ?? unseenOrder)?.key); // Identifies the order after the cart is deleted.
-  if (attempt) key.current = storedCart?.key;
-  const placedOrder = placed.find((order) => key.current && order.key === key.current);
   const earlier = EARLIER_ORDER_CODES.includes(own.lastCode ?? '');
-  const shouldRedirect = placedOrder !== undefined && !earlier && (pendingAtMount || own.id !== undefined);
-  const redirectId = shouldRedirect ? placedOrder.id : undefined;
-  useLayoutEffect(() => {
-    if (redirectId) navigate(`/orders/${redirectId}`, { replace: true });
-  }, [redirectId]);
+  const placedOrder = usePlacedOrder({ earlier, submitted: own.id !== undefined });
 
   const attemptId = attempt?.id;
   useEffect(() => {
@@ -219,18 +155,9 @@ export function usePurchase(
   useLayoutEffect(() => showStoredRejection(), [untold?.press, showStoredRejection]);
   useEffect(() => cart.clearRejection, []);
 
-  // Returns undefined during an attempt, and if another tab has changed the cart since this page was
-  // rendered.
-  function keyToSubmit() {
-    const current = store.read().cart;
-    return current && !current.press && contentsOf(current.items) === contentsOf(lines.map(({ item }) => item))
-      ? current.key
-      : undefined;
-  }
-
   // Sends an order only for the quote that was on screen at the click and still applies.
   async function submit() {
-    if (preparing || !keyToSubmit() || !ready || !element.current) return;
+    if (preparing || !keyToSubmit(lines) || !ready || !element.current) return;
     const values = currentValues(form, element.current);
     const errors = validateLocally(element.current.elements, values, card.sendsDetails(values));
     if (errors.length) return showRejection({ code: 'validation_failed', errors }, [], values);
@@ -245,7 +172,7 @@ export function usePurchase(
     const method = await card.methodFor(values);
     const changed = await hasChangedOffer(lines); // Afterwards, because a payment sheet can stay open for minutes.
     setPreparing(false);
-    const cartKey = keyToSubmit();
+    const cartKey = keyToSubmit(lines);
     if (!cartKey || !element.current) return;
     if (changed) {
       refresh();

@@ -58,6 +58,7 @@ function SearchBox({
     (page.did_you_mean
       ? t('search.count_for', { books: formatResultCount(page), query: page.did_you_mean })
       : formatResultCount(page));
+  const offlineText = t(page ? 'search.offline_previous' : 'shop.offline');
   return (
     <form
       className="search"
@@ -86,7 +87,7 @@ function SearchBox({
         onCompositionEnd={() => setComposing(false)}
       />
       <p className="small">
-        <span role="status">{offline ? t(page ? 'search.offline_previous' : 'shop.offline') : count}</span>
+        <span role="status">{offline ? offlineText : count}</span>
         <ActiveFilters {...queryProps} />
       </p>
     </form>
@@ -94,6 +95,11 @@ function SearchBox({
 }
 
 // ---- Results ----
+
+function defaultSortName(query: URLSearchParams): string {
+  if (query.has('q')) return t('sort.relevance');
+  return t(query.has('series') ? 'sort.volume' : 'sort.featured');
+}
 
 function SortControl({ query }: QueryProps) {
   const id = useId();
@@ -107,9 +113,7 @@ function SortControl({ query }: QueryProps) {
           navigate(searchUrl(buildQuery(query, { sort: target.value })), { same: true, replace: true })
         }
       >
-        <option value="">
-          {t(query.has('q') ? 'sort.relevance' : query.has('series') ? 'sort.volume' : 'sort.featured')}
-        </option>
+        <option value="">{defaultSortName(query)}</option>
         {[...SORTS].map(([value, label]) => (
           <option key={value} value={value}>
             {t(label)}

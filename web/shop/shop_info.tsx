@@ -31,11 +31,8 @@ export function useShop() {
 // States what a book's price includes. While loading, a blank line reserves its space.
 export function PriceNote() {
   const { shop } = useShop();
-  return (
-    <p className="small soft">
-      {shop ? t(shop.prices_include_tax ? 'price.tax_included' : 'price.tax_added') : '\u00a0'}
-    </p>
-  );
+  const note = shop && t(shop.prices_include_tax ? 'price.tax_included' : 'price.tax_added');
+  return <p className="small soft">{note ?? '\u00a0'}</p>;
 }
 
 // Links to the legal pages that the owner has written, which the server renders. `newTab` keeps the

@@ -302,13 +302,13 @@ export function recordOrder(
       books,
       unseen: existing ? existing.unseen : true,
     };
+    const remainingCart = () => {
+      if (!items) return state.cart;
+      return awaitsPayment ? withItems({ key, items }, state.cart?.items ?? []) : withoutOrdered(state.cart, items);
+    };
     return {
       ...state,
-      cart: !items
-        ? state.cart
-        : awaitsPayment
-          ? withItems({ key, items }, state.cart?.items ?? [])
-          : withoutOrdered(state.cart, items),
+      cart: remainingCart(),
       placed: [entry, ...state.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),
       token: order.customer_token ?? state.token,
     };

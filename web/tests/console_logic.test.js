@@ -75,6 +75,10 @@ function stateAfter(...snapshots) {
       },
     ) => {
       const at = new Date(START + 1000 * s).toISOString();
+      const roleOf = (id) => {
+        if (unreachable.includes(id)) return 'unreachable';
+        return id === leader ? 'leader' : 'follower';
+      };
       const members = [1, 2, 3].map((id) => ({
         id,
         address: `m${id}`,
@@ -82,7 +86,7 @@ function stateAfter(...snapshots) {
         last: 9,
         behind: 0,
         problem: '',
-        role: unreachable.includes(id) ? 'unreachable' : id === leader ? 'leader' : 'follower',
+        role: roleOf(id),
       }));
       const services = ['payment', 'fraud'].map((name) => ({
         name,

@@ -4,3 +4,6 @@ import type { components } from './api_schema';
 
 // A named schema of the OpenAPI document, such as Schema<'Book'>.
 export type Schema<Name extends keyof components['schemas']> = components['schemas'][Name];
+
+// `T` with every member named, so that a forgotten optional one does not compile. Its value may still be undefined.
+export type Complete<T> = T & Record<keyof T, unknown>;

@@ -4,8 +4,9 @@ import table from 'tables/addresses.json';
 import { LOCALE, likelyRegion } from '../shared/locale';
 import { t, type MessageKey } from './messages';
 import { countryName } from './recipient';
+import type { Schema } from '../shared/schema';
 
-type FieldName = 'line1' | 'line2' | 'city' | 'region' | 'postal_code';
+type FieldName = Exclude<keyof Schema<'Address'>, 'country'>;
 // One table entry. In `form`, "/" ends a row and "?" marks an optional field. `example` is a sample
 // postal code and `regions` a "|"-separated list. A field's entry names its label in the message
 // files, where English labels are in lower case, because error messages embed them.

@@ -1,11 +1,12 @@
 // The checkout's fields for delivery and payment.
-import { type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import type { Money } from './api';
 import { Address, Field, type Form } from './form';
 import { t } from './messages';
 import { SandboxCard, StripeCard } from './payment/card_fields';
 import { BILLING, SHIPPING, billingSameAsShipping } from './request';
 import type { Card } from './payment/use_card';
+import { CONTACT_FIELDS } from './contact';
 
 // `locked` disables the fields during a submit attempt, because edits would not be part of the
 // order.
@@ -14,21 +15,12 @@ interface FieldsetProps {
   locked: boolean;
 }
 
-// The e-mail address belongs to the `shipping` section, so that one autofill choice fills all fields.
-// With type="email", Chromium would convert an international domain to Punycode.
 export const DeliveryFields = ({ form, locked, served }: FieldsetProps & { served: string[] }) => (
   <fieldset disabled={locked}>
     <legend>{t('checkout.delivery')}</legend>
-    <Field
-      form={form}
-      name="/customer/email"
-      label={t('checkout.email')}
-      inputMode="email"
-      autoComplete="shipping email"
-      autoCapitalize="none"
-      autoCorrect="off"
-      spellCheck={false}
-    />
+    {Object.entries(CONTACT_FIELDS).map(([name, { label, optional, input }]) => (
+      <Field key={name} {...input} form={form} name={`/customer/${name}`} label={t(label)} optional={optional} />
+    ))}
     <Field form={form} name={`${SHIPPING}/name`} label={t('checkout.name')} autoComplete="shipping name" dir="auto" />
     <Address form={form} prefix={SHIPPING} purpose="shipping" served={served} />
   </fieldset>

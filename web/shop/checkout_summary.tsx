@@ -1,6 +1,6 @@
 // The checkout's list of books, and how it differs from the shopper's choice.
-import { type ReactNode } from 'react';
-import { type Line } from './storage';
+import type { ReactNode } from 'react';
+import type { Line } from './storage';
 import { noteOf, titleOf } from './cart_lines';
 import { Covers, Title, money, offerText } from './components';
 import { rich, t } from './messages';

@@ -1,7 +1,7 @@
 // Selects the notice for a rejected or unresolved submit attempt.
 import type { FieldError } from './api';
 import { EARLIER_ORDER_CODES, isSending } from './submit_attempt';
-import { type Line, type SubmitAttempt, type Rejection } from './storage';
+import type { Line, SubmitAttempt, Rejection } from './storage';
 import { titleOf } from './cart_lines';
 import { t } from './messages';
 import { voucherErrorOf } from './quote';

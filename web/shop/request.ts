@@ -2,11 +2,13 @@
 import { addressForm } from './address';
 import type { FieldError, Quote } from './api';
 import { brandOf, parseExpiry, validateCard } from './card';
-import { digitsOf, withAsciiDigits } from './digits';
+import { digitsOf } from './digits';
 import type { Values } from './form';
 import type { Line, Recipient } from './storage';
 import type { Billing, PaymentMethod } from './payment/method';
 import { fieldMessage } from './problems';
+import { contactOf } from './contact';
+import type { Complete, Schema } from '../shared/schema';
 
 export const SHIPPING = '/shipping_address';
 export const BILLING = '/billing_address';
@@ -16,13 +18,7 @@ export const billingSameAsShipping = (values: Values) => values.same !== 'no';
 
 // ---- Form to request ----
 
-// Converts the characters of an input method as the server does (base::clean_code).
-const emailOf = (values: Values) =>
-  withAsciiDigits(values['/customer/email'] ?? '')
-    .replaceAll('。', '.')
-    .trim();
-
-function addressAt(values: Values, prefix: string): Values {
+function addressAt(values: Values, prefix: string): Values & Pick<Schema<'Address'>, 'line1' | 'country'> {
   const country = values[`${prefix}/country`];
   const fields = addressForm(country)
     .flat()
@@ -38,54 +34,63 @@ const itemsOf = (lines: Line[]) =>
   lines.filter(({ quantity }) => quantity > 0).map(({ item, quantity }) => ({ book_id: item.book_id, quantity }));
 
 // Has only what affects the price, so that typing the rest of the address needs no new quote.
-export function quoteRequest(values: Values, lines: Line[], withPostalCode: boolean) {
+export function quoteRequest(values: Values, lines: Line[], withPostalCode: boolean): Complete<Schema<'QuoteRequest'>> {
   const { country, region, postal_code } = addressAt(values, SHIPPING);
   const shipping_address = { country, region, postal_code: withPostalCode ? postal_code : undefined };
   return {
     items: itemsOf(lines),
     shipping_address,
-    shipping_class: values.shipping_class || undefined,
+    shipping_class: (values.shipping_class as Schema<'ShippingClass'>) || undefined,
     voucher: values.voucher || undefined,
   };
 }
 
-export function billingOf(values: Values): Billing {
+export function billingOf(values: Values) {
   const same = billingSameAsShipping(values);
   return {
     name: values[same ? `${SHIPPING}/name` : '/customer/name']?.trim(),
-    email: emailOf(values),
+    email: contactOf(values).email,
     address: addressAt(values, same ? SHIPPING : BILLING),
-  };
+  } satisfies Billing;
 }
 
+// validateLocally() has checked the expiry.
+const cardOf = (values: Values) => ({
+  number: digitsOf(values['/card/number']),
+  cvc: digitsOf(values['/card/cvc']),
+  ...parseExpiry(values['/card/expiry'])!,
+});
+
 // `quote` is the one on screen. Without a `method`, the request has the sandbox's card details.
-export function buildRequest(values: Values, lines: Line[], quote: Quote, method?: PaymentMethod) {
-  const { address, ...customer } = billingOf(values);
+export function buildRequest(
+  values: Values,
+  lines: Line[],
+  quote: Quote,
+  method?: PaymentMethod,
+): Complete<Schema<'CheckoutRequest'>> {
+  const { name, address } = billingOf(values);
   return {
     items: itemsOf(lines),
-    customer,
+    customer: { name, ...contactOf(values) },
     billing_address: address,
-    ...(!billingSameAsShipping(values) && {
-      shipping_address: { ...addressAt(values, SHIPPING), name: values[`${SHIPPING}/name`]?.trim() },
-    }),
-    ...(method
-      ? { payment: { method: method.id } }
-      : {
-          card: {
-            number: digitsOf(values['/card/number']),
-            cvc: digitsOf(values['/card/cvc']),
-            ...parseExpiry(values['/card/expiry']),
-          },
-        }),
+    shipping_address: billingSameAsShipping(values)
+      ? undefined
+      : { ...addressAt(values, SHIPPING), name: values[`${SHIPPING}/name`]?.trim() },
+    payment: method && { method: method.id },
+    card: method ? undefined : cardOf(values),
     shipping_class: quote.shipping_class,
     voucher: quote.voucher,
     expected_total: quote.totals.grand,
   };
 }
 
-export function recipientOf(values: Values): Recipient {
+export function recipientOf(values: Values): Complete<Recipient> {
   const { country, ...rest } = addressAt(values, SHIPPING);
-  return { to: [values[`${SHIPPING}/name`], ...Object.values(rest)].filter(Boolean), country, email: emailOf(values) };
+  return {
+    to: [values[`${SHIPPING}/name`], ...Object.values(rest)].filter(Boolean),
+    country,
+    email: contactOf(values).email,
+  };
 }
 
 // ---- Errors to form fields ----
@@ -141,7 +146,7 @@ export function validateLocally(fields: HTMLFormControlsCollection, values: Valu
     .filter((field) => field instanceof HTMLInputElement || field instanceof HTMLSelectElement)
     .filter(({ required, value }) => required && !value.trim())
     .map(({ name }) => ({ pointer: name, code: 'required' }));
-  const email = emailOf(values);
+  const { email } = contactOf(values);
   if (
     !empty.length &&
     (sendsCard ? parseExpiry(values['/card/expiry'] ?? '') : !Object.keys(cardErrors(values)).length)

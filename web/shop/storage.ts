@@ -6,6 +6,7 @@
 import { useSyncExternalStore } from 'react';
 import type { Book, Money, Order, OrderTotals, Problem } from './api';
 import { loadFromTab, parseObject, saveInTab, storageKey } from './tab_storage';
+import type { Complete } from '../shared/schema';
 
 export interface Item {
   book_id: string;
@@ -290,7 +291,7 @@ export function recordOrder(
     const books = sent.items?.map(({ book_id }) => book_id);
     const { to, country, email } = existing?.to ? existing : sent;
     const awaitsPayment = (items ? order.status === 'awaiting_payment' : existing?.awaitsPayment) || undefined;
-    const entry = {
+    const entry: Complete<PlacedOrder> = {
       id: order.id,
       at: order.created_at,
       to,

@@ -5,6 +5,7 @@ import { basename } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
+import { load } from './load.js';
 
 const SHOP = fileURLToPath(new URL('../shop', import.meta.url));
 const read = (path) => JSON.parse(readFileSync(`${SHOP}/${path}`, 'utf8'));
@@ -49,6 +50,18 @@ test('every binding, condition, role and availability of the API has a message',
       schema,
     );
   }
+});
+
+test("every field of every country's address form has a label", async () => {
+  const { default: countries } = await load('tables/addresses.json');
+  const labels = Object.values(countries).flatMap((country) =>
+    country.form.match(/\w+/g).map((name) => country[name] ?? name),
+  );
+  assert.ok(labels.length > 0, 'found no fields');
+  assert.deepEqual(
+    labels.filter((label) => !english[`address.${label}`]),
+    [],
+  );
 });
 
 const TEXT_ATTRIBUTES = /^(aria-label|placeholder|title|alt|label|hint)$/;

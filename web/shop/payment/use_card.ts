@@ -1,6 +1,6 @@
 // Obtains an attempt's payment method from Stripe, the sandbox or the previous attempt.
 import { useRef } from 'react';
-import { type Values } from '../form';
+import type { Values } from '../form';
 import { cart } from '../storage';
 import { t } from '../messages';
 import { sandboxMethod } from './card_fields';

@@ -134,6 +134,8 @@ set_tests_properties(kubernetes PROPERTIES TIMEOUT 7200)
 suite_test(NAME kubernetes_smoke SUITE kubernetes BUILDS apps PACKAGES ${kubernetes_packages} SERIAL
   COMMAND ${pytest} tests/system/kubernetes -m smoke)
 
+# In the default suite, because only the type check finds a field of the API that a form would clear.
+bookstore_command_test(NAME web_test LABELS fast TIMEOUT 600 COMMAND tools/lint.sh web)
 bookstore_command_test(NAME web_build_test LABELS fast COMMAND python3 tools/web_test.py)
 bookstore_command_test(NAME waiting_test LABELS fast
   COMMAND env PYTHONPATH=tests/system python3 -B -m unittest support.waiting_test)
@@ -150,7 +152,7 @@ suite_test(NAME lint_tidy SUITE lint PACKAGES clang-tidy-22 SERIAL COMMAND tools
 bookstore_command_test(NAME tidy LABELS tidy PACKAGES clang-tidy-22 SERIAL TIMEOUT 10800 COMMAND tools/lint.sh tidy)
 suite_test(NAME lint_python SUITE lint PACKAGES python3-venv COMMAND tools/lint.sh python)
 suite_test(NAME lint_scripts SUITE lint PACKAGES shellcheck COMMAND tools/lint.sh scripts)
-suite_test(NAME lint_web SUITE lint COMMAND tools/lint.sh web)
+suite_test(NAME lint_javascript SUITE lint COMMAND tools/lint.sh javascript)
 suite_test(NAME lint_docs SUITE lint PACKAGES python3-venv COMMAND tools/docs.sh build)
 suite_test(NAME lint_alerts SUITE lint COMMAND tools/promtool.sh test rules data/alerts_test.yml)
 suite_test(NAME lint_workflows SUITE lint COMMAND tools/lint.sh workflows)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: tools/lint.sh format|tidy [FILE...]|tidy_changed|python|scripts|web|workflows
+# Usage: tools/lint.sh format|tidy [FILE...]|tidy_changed|python|javascript|scripts|web|workflows
 # Runs one static check; `./bookstore test --suite lint` runs them all. Exits with 77 if the check
 # was skipped because an optional tool is missing.
 set -euo pipefail
@@ -34,15 +34,33 @@ lint_python() {
   git ls-files -z '*.py' | xargs -0 tools/pinned.sh ruff check
 }
 
+# The linters have their own npm project, so that `./bookstore up` does not download them.
+lint_javascript() {
+  local modules=tools/linters/node_modules lock=tools/linters/package-lock.json files
+  load_web_tools
+  if ! cmp -s "$lock" "$modules/.installed-lock"; then
+    npm --prefix tools/linters ci --include=dev --no-audit --no-fund
+    cp -- "$lock" "$modules/.installed-lock"
+  fi
+  mapfile -t files < <(git ls-files '*.js' '*.ts' '*.tsx')
+  "$modules/.bin/prettier" --check "${files[@]}"
+  "$modules/.bin/eslint" --config tools/linters/eslint.config.js --max-warnings 0 "${files[@]}"
+}
+
 lint_scripts() {
   git ls-files -z bookstore '*.sh' .ci deploy/debian/control | xargs -0 shellcheck -x
 }
 
-lint_web() {
-  local ROOT=$PWD INSTALL=${BOOKSTORE_INSTALL:-no}
+load_web_tools() {
+  ROOT=$PWD INSTALL=${BOOKSTORE_INSTALL:-no}
   source tools/log.sh
   source tools/packages.sh
   source tools/web.sh
+  ensure_node
+}
+
+lint_web() {
+  load_web_tools
   (lock_web; ensure_web_packages)
   npm --prefix web run --silent typecheck
   npm --prefix web test --silent

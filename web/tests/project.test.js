@@ -8,7 +8,7 @@ import test from 'node:test';
 import { WEB } from '../scripts/options.js';
 
 test('the lock files have a hash and no download address for every package', () => {
-  for (const folder of [WEB, `${WEB}../tests/pages/`]) {
+  for (const folder of [WEB, `${WEB}../tests/pages/`, `${WEB}../tools/linters/`]) {
     const { packages } = JSON.parse(readFileSync(`${folder}package-lock.json`, 'utf8'));
     for (const [name, { integrity, resolved }] of Object.entries(packages))
       assert.ok(!name || (integrity && !resolved), name);

@@ -44,7 +44,7 @@ class Platform:
 
     @staticmethod
     def _claim(port):
-        """Leaves a free port in TIME_WAIT, so that other platforms avoid it (src/tools/platform/os/ports.h)."""
+        """Leaves a free port in TIME_WAIT, so that other platforms avoid it (src/ops/platform/os/ports.h)."""
         with socket.socket() as listener:
             try:
                 listener.bind(("127.0.0.1", port))

@@ -274,6 +274,17 @@ test('the order page shows the stored reasons while fraud detection is unavailab
   await page.getByText('Reasons: card country differs from the address; high amount.').waitFor();
 });
 
+test('the fraud page shows only the error of a section that could not be loaded', async (t) => {
+  const page = await visitMocked(t, '/console/fraud');
+  await page.route('**/admin/v1/fraud/**', (route) => route.fulfill({ status: 503, json: { detail: 'It is down.' } }));
+  await page.reload();
+  for (const name of ['Scoring', 'Block and allow lists', 'Labels']) {
+    const section = page.getByRole('region', { name, exact: true });
+    await section.getByText('It is down.').waitFor();
+    assert.equal(await section.locator('> *').count(), 2, `${name} has only its heading and the error`);
+  }
+});
+
 test('the fraud page shows why a promotion is refused and returns to the rules', async (t) => {
   const page = await visitMocked(t, '/console/fraud');
   await page.route('**/fraud/models/model-2/promote', (route) =>

@@ -75,7 +75,7 @@ export function Labels() {
       fetchJson(`/admin/v1/orders/${id}/label`, { method: 'DELETE' }).then(() => `The label of ${id} is withdrawn.`),
     );
   return (
-    <Section title="Labels" loaded={page !== null} error={error} retry={reload}>
+    <Section title="Labels" loaded={page !== undefined} error={error} retry={reload}>
       <p>
         Labelled orders: {count(page?.fraud ?? 0)} fraud, {count(page?.genuine ?? 0)} genuine. A fraud label raises the
         score of later orders with the same card, e-mail address, address or network. Label a single order on its page.

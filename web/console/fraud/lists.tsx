@@ -16,7 +16,7 @@ export function Lists() {
   const remove = (id: number) => () =>
     run(() => fetchJson(`/admin/v1/fraud/lists/${id}`, { method: 'DELETE' }).then(() => `Entry ${id} is removed.`));
   return (
-    <Section title="Block and allow lists" loaded={page !== null} error={error} retry={reload}>
+    <Section title="Block and allow lists" loaded={page !== undefined} error={error} retry={reload}>
       <p>
         Orders with a blocked subject are rejected. To block a card or a postal address, or to allow a subject, open one
         of its orders. Only a hash of the subject is stored, so it is not shown here.

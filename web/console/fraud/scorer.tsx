@@ -100,7 +100,7 @@ export function Scorer() {
     run(() => fetchJson(`/admin/v1/fraud/models/${path}`, { method: 'POST' }, PROMOTION_MS).then(() => done));
   };
   return (
-    <Section title="Scoring" loaded={data !== null} error={error} retry={reload}>
+    <Section title="Scoring" loaded={data !== undefined} error={error} retry={reload}>
       <p>
         <ActiveScorer models={data} />{' '}
         {data?.items.length ? (

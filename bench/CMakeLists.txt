@@ -27,7 +27,7 @@ add_library(bench_studies STATIC
   embedding/peer_process.cc
   search/generated_catalogue.cc search/ranking_quality.cc)
 target_include_directories(bench_studies PUBLIC "${CMAKE_SOURCE_DIR}")
-target_link_libraries(bench_studies PUBLIC catalogue_core catalogue_tables learning platform suggestions)
+target_link_libraries(bench_studies PUBLIC catalogue_core catalogue_formats learning platform suggestions)
 
 # The subcommands of `./bookstore bench`, one folder per area.
 add_library(bench STATIC

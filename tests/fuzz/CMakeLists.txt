@@ -45,5 +45,5 @@ target_compile_definitions(fuzz_sentence_piece PRIVATE
   BOOKSTORE_TINY_SENTENCEPIECE="${CMAKE_SOURCE_DIR}/src/lib/embedding/testdata/tiny_sentencepiece.model")
 bookstore_fuzz_target(NAME verification_calls SOURCES verification_calls.cc message_builder.cc
                       DEPS transaction_verification)
-bookstore_fuzz_target(NAME onix SOURCES onix.cc DEPS catalogue_onix)
+bookstore_fuzz_target(NAME onix SOURCES onix.cc DEPS catalogue_formats)
 bookstore_fuzz_target(NAME stripe_messages SOURCES stripe_messages.cc DEPS stripe_core stripe_event)

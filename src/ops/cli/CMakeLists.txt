@@ -49,7 +49,7 @@ bookstore_library(NAME cli
        recovery/restore_checks.cc recovery/restore_install.cc recovery/restore_report.cc
        suggestions/fit_command.cc suggestions/study_options.cc suggestions/suggestions_command.cc
        "${CMAKE_CURRENT_BINARY_DIR}/command_summary.cc"
-  DEPS backup_state base catalogue catalogue_core catalogue_files catalogue_tables causality checkers checkout_core
+  DEPS backup_state base catalogue catalogue_core catalogue_files catalogue_formats causality checkers checkout_core
        cluster_record configuration contracts crypto documents_core embedding embedding_core executor_client
        failure_policy failure_policy_file fraud_detection_core fraud_detection_evaluation fraud_detection_learning
        fraud_store fulfilment http ids json keys learning money operators operators_core orders orders_core

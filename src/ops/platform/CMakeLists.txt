@@ -14,7 +14,7 @@ bookstore_library(NAME platform
        postgres/database_checks.cc postgres/dump.cc postgres/schema.cc postgres/server_check.cc secrets.cc postgres/service_roles.cc state/original_folder.cc state/executor_folders.cc
        isolation/isolation.cc isolation/ownership.cc isolation/runtime_folder.cc
        backup/contents.cc backup/continuous_backup.cc backup/repository.cc backup/saved_files.cc backup/setup.cc
-  DEPS backup_state base catalogue catalogue_tables cluster_record_core configuration contracts crypto executor_client failure_policy
+  DEPS backup_state base catalogue catalogue_formats cluster_record_core configuration contracts crypto executor_client failure_policy
        failure_policy_file going_live http json keys postgres rpc selling_core selling_settings telemetry terminal
   EXTERNAL absl threads toml)
 

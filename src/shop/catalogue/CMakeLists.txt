@@ -10,27 +10,23 @@ bookstore_library(NAME catalogue_work PROFILE cpu_bound HDRS work.h SRCS work.cc
   DEPS base catalogue_core embedding_core
   EXTERNAL absl)
 
-bookstore_library(NAME catalogue_onix
-  HDRS onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/subject_codes.h onix/supply.h
-  SRCS onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/subject_codes.cc onix/supply.cc
-  DEPS base catalogue_core markup money
-  EXTERNAL iconv)
-bookstore_test(NAME catalogue_onix_test LABELS fast pure DEPS catalogue_onix
-  SRCS onix/onix_source_test.cc onix/product_test.cc onix/supply_test.cc)
-
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tables/layouts.json "${CMAKE_SOURCE_DIR}/data/catalogue.csv")
 file(READ tables/layouts.json BOOKSTORE_TABLE_LAYOUTS)
 configure_file(tables/layouts_document.cc.in layouts_document.cc @ONLY)
 file(READ "${CMAKE_SOURCE_DIR}/data/catalogue.csv" BOOKSTORE_SAMPLE_TABLE)
 configure_file(tables/sample_table.cc.in sample_table.cc @ONLY)
-bookstore_library(NAME catalogue_tables
-  HDRS tables/cells.h tables/columns.h tables/layouts.h tables/people.h tables/row.h tables/table.h tables/table_source.h
-  SRCS tables/cells.cc tables/columns.cc tables/layouts.cc tables/people.cc tables/row.cc
+bookstore_library(NAME catalogue_formats
+  HDRS onix/elements.h onix/encoding.h onix/onix_source.h onix/product.h onix/splitter.h onix/subject_codes.h onix/supply.h
+       tables/cells.h tables/columns.h tables/layouts.h tables/people.h tables/row.h tables/table.h tables/table_source.h
+  SRCS onix/elements.cc onix/encoding.cc onix/onix_source.cc onix/product.cc onix/splitter.cc onix/subject_codes.cc onix/supply.cc
+       tables/cells.cc tables/columns.cc tables/layouts.cc tables/people.cc tables/row.cc
        tables/row_details.cc tables/table.cc tables/table_source.cc
        "${CMAKE_CURRENT_BINARY_DIR}/layouts_document.cc" "${CMAKE_CURRENT_BINARY_DIR}/sample_table.cc"
   DEPS base catalogue_core ids json markup money spreadsheet
-  EXTERNAL absl)
-bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_tables ids spreadsheet_test_workbook EXTERNAL rapidcheck
+  EXTERNAL absl iconv)
+bookstore_test(NAME catalogue_onix_test LABELS fast pure DEPS catalogue_formats
+  SRCS onix/onix_source_test.cc onix/product_test.cc onix/supply_test.cc)
+bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_formats ids spreadsheet_test_workbook EXTERNAL rapidcheck
   SRCS tables/bookseller_files_test.cc tables/columns_test.cc tables/layouts_test.cc tables/people_test.cc tables/row_test.cc)
 
 bookstore_library(NAME catalogue
@@ -41,7 +37,7 @@ bookstore_library(NAME catalogue
 bookstore_library(NAME catalogue_files
   HDRS files/export.h files/import_file.h
   SRCS files/export.cc files/import_file.cc
-  DEPS base catalogue catalogue_core catalogue_onix catalogue_tables json postgres)
+  DEPS base catalogue catalogue_core catalogue_formats json postgres)
 
 bookstore_test(NAME catalogue_core_test LABELS fast pure DEPS catalogue_core catalogue_work EXTERNAL rapidcheck
   SRCS search/browse_request_test.cc search/rank_fusion_test.cc isbn_test.cc import/book_row_test.cc import/book_validation_test.cc language_test.cc price_test.cc

@@ -18,7 +18,7 @@ bookstore_library(NAME documents_core
 bookstore_library(NAME documents
   HDRS packing_store.h sales_export.h
   SRCS packing_store.cc sales_export.cc
-  DEPS base catalogue_tables documents_core fulfilment fulfilment_core i18n ids money orders postgres
+  DEPS base catalogue_formats documents_core fulfilment fulfilment_core i18n ids money orders postgres
   EXTERNAL absl)
 
 bookstore_test(NAME documents_core_test LABELS fast pure DEPS documents_core

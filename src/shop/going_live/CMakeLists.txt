@@ -1,5 +1,5 @@
 bookstore_library(NAME going_live
   HDRS going_live.h
   SRCS going_live.cc
-  DEPS base catalogue catalogue_tables postgres
+  DEPS base catalogue catalogue_formats postgres
   EXTERNAL absl)

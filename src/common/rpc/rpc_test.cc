@@ -436,9 +436,9 @@ TEST_F(RpcTest, HealthServiceReflectsServingState) {
                      const GrpcCallbackScope callback_scope;
                      ended.set_value(status);
                    });
-    EXPECT_OK(ended.get_future().get());
+    EXPECT_EQ(ended.get_future().get().error_code(), grpc::StatusCode::OK);
     grpc::Slice bytes;
-    EXPECT_OK(response.DumpToSingleSlice(&bytes));
+    EXPECT_EQ(response.DumpToSingleSlice(&bytes).error_code(), grpc::StatusCode::OK);
     return std::string(reinterpret_cast<const char*>(bytes.begin()), bytes.size());
   };
   EXPECT_EQ(check(), std::string("\x08\x01", 2));  // SERVING

@@ -97,7 +97,7 @@ TEST_F(EmbeddedPostgresTest, UrlOverridesTheVariablesForAnotherServer) {
   const auto result = run_subprocess(
       {.argv = {"/usr/bin/env", "PGPORT=1", "PGHOST=/nowhere", "PGUSER=other", "PGDATABASE=other",
                 "psql", "-Xw", database_->url("postgres", "postgres"), "-c", "SELECT"}});
-  EXPECT_OK(result.value()) << result->output;
+  EXPECT_TRUE(result.value().ok()) << result->output;
 }
 
 TEST_F(EmbeddedPostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {

@@ -2,8 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
 #include <set>
 
+#include "base/member_count.h"
 #include "checkout/api/request.h"
 #include "orchestrator/gateway/openapi.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
@@ -91,6 +93,22 @@ TEST_F(RequestFields, ListsMatchSchema) {
   EXPECT_THAT(fields_of(document, document.at_pointer("/components/schemas/CheckoutRequest"), ""),
               testing::ContainerEq(listed))
       << "list a new field in schemas.json and in kStoredFields";
+}
+
+TEST_F(RequestFields, ListsMatchStructs) {
+  std::map<std::string, size_t> members;  // By the request's top-level field.
+  for (const auto& fields : {kStoredFields, kPaymentFields}) {
+    for (const RequestField& field : fields)
+      ++members[field.pointer.substr(0, field.pointer.find('/', 1))];
+  }
+  SCOPED_TRACE("list a new member in kStoredFields");
+  EXPECT_EQ(members.size(), base::kMemberCount<checkout::CheckoutRequest> - 1)
+      << "all but canonical_body";
+  EXPECT_EQ(members["/items"], base::kMemberCount<checkout::Item>);
+  EXPECT_EQ(members["/customer"], base::kMemberCount<orders::Customer>);
+  EXPECT_EQ(members["/billing_address"], base::kMemberCount<orders::Address>);
+  EXPECT_EQ(members["/shipping_address"],
+            base::kMemberCount<orders::ShippingAddress> - 1 + base::kMemberCount<orders::Address>);
 }
 
 TEST_F(RequestFields, OrderStoresEachField) {

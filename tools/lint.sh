@@ -70,4 +70,5 @@ lint_workflows() {
   tools/pinned.sh actionlint
 }
 
+declare -F "lint_${1:-}" >/dev/null || { sed -n '2s/^# //p' tools/lint.sh >&2 && exit 64; }
 "lint_$1" "${@:2}"

@@ -25,7 +25,8 @@ struct WrittenColumn {
   Param (*value)(const Record&);
   const char* expression = "?";  // SQL in which `?` stands for the value.
 
-  // Other values are sent as text, because unnest() would flatten an array of arrays.
+  // A bytea column is sent as bytea[]. Any other is sent as text[] and cast, because unnest() would
+  // flatten the array of a column whose values are arrays.
   bool is_binary() const { return std::string_view(type) == "bytea"; }
 };
 

@@ -69,6 +69,9 @@ absl::Status make_error(absl::StatusCode status_code, std::string_view code,
 // Returns the detail that make_error() attached, locally or at the server; empty if there is none.
 std::optional<ErrorDetail> error_detail_of(const absl::Status& status);
 
+// The code of an UNAVAILABLE error from a working member of a cluster that has no leader. It does
+// not count against the member's circuit breaker.
+inline constexpr std::string_view kNoLeader = "no_leader";
 inline constexpr std::string_view kCircuitOpen = "circuit_open";
 // If a circuit breaker rejected the call, returns the milliseconds until a retry may be admitted.
 // Returns empty for any other status.

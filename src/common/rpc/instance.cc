@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
@@ -21,22 +22,22 @@ using resilience::CircuitBreaker;
 
 constexpr base::DurationMs kFailedLogIntervalMs = 5'000;  // Log throttle, per peer.
 
+// gRPC also returns RESOURCE_EXHAUSTED for a message that is too large, which the input causes.
+bool is_shed(const absl::Status& status) {
+  return absl::IsResourceExhausted(status) &&
+         !absl::StrContains(status.message(), "message larger than max");
+}
+
 // Only unavailability, overload, timeouts and internal errors count against a peer. A rejection of
 // the request shows that the peer works, and counts as a success.
 CircuitBreaker::Outcome outcome_of(const Guards::CallResult& result) {
   if (result.cancelled_locally) return CircuitBreaker::Outcome::kIgnored;
-  switch (result.status.code()) {
-    case absl::StatusCode::kDeadlineExceeded:
-      return result.deadline_near ? CircuitBreaker::Outcome::kIgnored
-                                  : CircuitBreaker::Outcome::kTimeout;
-    case absl::StatusCode::kUnavailable:
-    case absl::StatusCode::kInternal:
-    case absl::StatusCode::kUnknown:
-    case absl::StatusCode::kResourceExhausted:
-      return CircuitBreaker::Outcome::kFailure;
-    default:
-      return CircuitBreaker::Outcome::kSuccess;
-  }
+  if (absl::IsDeadlineExceeded(result.status))
+    return result.deadline_near ? CircuitBreaker::Outcome::kIgnored
+                                : CircuitBreaker::Outcome::kTimeout;
+  if (is_shed(result.status)) return CircuitBreaker::Outcome::kOverloaded;
+  return is_instance_failure(result.status) ? CircuitBreaker::Outcome::kFailure
+                                            : CircuitBreaker::Outcome::kSuccess;
 }
 
 Guard guard_of(const Client::Config& config, TrafficClass traffic_class) {
@@ -44,6 +45,12 @@ Guard guard_of(const Client::Config& config, TrafficClass traffic_class) {
 }
 
 }  // namespace
+
+bool is_instance_failure(const absl::Status& status) {
+  if (!absl::IsUnavailable(status)) return absl::IsInternal(status) || absl::IsUnknown(status);
+  const auto detail = error_detail_of(status);
+  return !detail || detail->code != kNoLeader;
+}
 
 Guards::Guards(const Client::Config& config, Client::Peer peer, const base::Clock& clock,
                base::Random& random)
@@ -70,8 +77,8 @@ bool Guards::would_admit(TrafficClass traffic_class, base::SteadyMs now_ms) cons
 void Guards::report(Entry& entry, CallResult result) {
   const base::SteadyMs now_ms = clock_.steady_ms();
   auto outcome = outcome_of(result);
-  if (outcome == CircuitBreaker::Outcome::kFailure ||
-      outcome == CircuitBreaker::Outcome::kTimeout) {
+  if (outcome != CircuitBreaker::Outcome::kSuccess &&
+      outcome != CircuitBreaker::Outcome::kIgnored) {
     const base::DurationMs duration_ms = now_ms - result.permit.started_at_ms;
     telemetry::Throttle("call_failed", peer_.name, kFailedLogIntervalMs)
         .log(telemetry::Level::kWarning, {{"peer", peer_.name},
@@ -85,7 +92,8 @@ void Guards::report(Entry& entry, CallResult result) {
   // too.
   if (result.shortened && outcome == CircuitBreaker::Outcome::kTimeout)
     outcome = CircuitBreaker::Outcome::kIgnored;
-  if (result.long_poll) result.permit.started_at_ms = now_ms;
+  if (result.long_poll && outcome == CircuitBreaker::Outcome::kSuccess)
+    result.permit.started_at_ms = now_ms;
   const auto change = entry.guard.breaker().report(result.permit, outcome, now_ms, random_);
   if (!change) return;
   entry.changes.record({peer_.name, entry.guard.target().second}, clock_.wall_ms(), *change,

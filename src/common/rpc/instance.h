@@ -22,6 +22,10 @@
 
 namespace bookstore::rpc {
 
+// Returns true for an error that shows a fault of the called instance: UNAVAILABLE, except for
+// kNoLeader, INTERNAL and UNKNOWN.
+bool is_instance_failure(const absl::Status& status);
+
 // The failure_policy::Guard objects (deadline, circuit breaker and retry budget) that a client
 // keeps for one server process, one per traffic class, with their logging and reports. Internal to
 // rpc. Thread-safe.
@@ -53,8 +57,8 @@ class Guards {
     bool long_poll = false;
     bool shortened = false;  // A mandatory call whose deadline left time for another instance.
   };
-  // Reports the result to the breaker. UNAVAILABLE, INTERNAL, UNKNOWN, RESOURCE_EXHAUSTED and
-  // DEADLINE_EXCEEDED count as failures and are logged; any other status counts as a success. Local
+  // Reports the result to the breaker. Instance failures, shed calls and timeouts
+  // count as failures and are logged; any other status counts as a success. Local
   // cancellations, and timeouts with `deadline_near` or `shortened`, are not counted.
   void report(Entry& entry, CallResult result);
 

@@ -48,7 +48,7 @@ void CircuitBreaker::enter_locked(State state) {
   ++generation_;
   probes_.fill(ProbeSlot{});
   successful_probes_ = 0;
-  consecutive_timeouts_ = 0;
+  consecutive_timeouts_ = consecutive_failures_ = 0;
   const bool admits_all = state == State::kClosed || state == State::kObserving;
   admitting_generation_.store(admits_all ? generation_ : 0, std::memory_order_release);
 }
@@ -109,25 +109,38 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::report(const Permit& permi
     return report_probe_locked(permit, outcome, too_slow, now_ms, random);
   if (outcome == Outcome::kIgnored) return {};
   count_locked(outcome, slow, now_ms);
-  consecutive_timeouts_ = outcome == Outcome::kTimeout ? consecutive_timeouts_ + 1 : 0;
-  if (consecutive_timeouts_ == 1) first_timeout_ms_ = now_ms;
+  const bool keeps_failing = keeps_failing_locked(permit, outcome, now_ms);
   if (state_ != State::kClosed || (outcome == Outcome::kSuccess && !too_slow)) return {};
   const Bucket recent = sum_locked(now_ms);
-  // Any number of concurrent timeouts can stem from one short pause. The peer counts as hung only
-  // if this call started after the first of the timeouts ended.
-  const bool hangs =
-      consecutive_timeouts_ >= config_.calls_min && permit.started_at_ms >= first_timeout_ms_;
   const bool tripped =
-      hangs || (recent.calls >= config_.calls_min &&
-                (100 * int64_t{recent.failures} >= config_.failure_percent * recent.calls ||
-                 (config_.trips_when_slow &&
-                  100 * int64_t{recent.slow} >= config_.slow_percent * recent.calls)));
+      keeps_failing || (recent.calls >= config_.calls_min &&
+                        (100 * int64_t{recent.failures} >= config_.failure_percent * recent.calls ||
+                         (config_.trips_when_slow &&
+                          100 * int64_t{recent.slow} >= config_.slow_percent * recent.calls)));
   if (!tripped) return {};
   tripped_at_ms_ = now_ms;
   rejected_ = 0;
   consecutive_opens_ = 0;
   open_locked(now_ms, random);
   return Change{State::kOpen, recent.calls, recent.failures, recent.slow, open_until_ms_ - now_ms};
+}
+
+// Updates the consecutive failures and timeouts. Returns true if either trips the breaker.
+bool CircuitBreaker::keeps_failing_locked(const Permit& permit, Outcome outcome,
+                                          base::SteadyMs now_ms) {
+  consecutive_timeouts_ = outcome == Outcome::kTimeout ? consecutive_timeouts_ + 1 : 0;
+  if (consecutive_timeouts_ == 1) first_timeout_ms_ = now_ms;
+  if (outcome == Outcome::kSuccess) {
+    consecutive_failures_ = 0;
+  } else if (outcome != Outcome::kOverloaded && permit.started_at_ms >= last_failure_ms_) {
+    ++consecutive_failures_;
+    last_failure_ms_ = now_ms;
+  }
+  // Any number of concurrent timeouts can stem from one short pause. The peer counts as hung only
+  // if this call started after the first of the timeouts ended.
+  const bool hangs =
+      consecutive_timeouts_ >= config_.calls_min && permit.started_at_ms >= first_timeout_ms_;
+  return hangs || consecutive_failures_ >= kConsecutiveFailuresMax;
 }
 
 std::optional<CircuitBreaker::Change> CircuitBreaker::report_probe_locked(
@@ -153,7 +166,7 @@ void CircuitBreaker::open_locked(base::SteadyMs now_ms, base::Random& random) {
       consecutive_opens_, {.below_percent = 20, .above_percent = 20}, random);
   enter_locked(State::kOpen);
   ++consecutive_opens_;
-  open_until_ms_ = now_ms + open_ms;
+  open_until_ms_ = now_ms + std::min(open_ms, config_.open_max_ms);
 }
 
 CircuitBreaker::Change CircuitBreaker::close_locked(base::SteadyMs now_ms) {

@@ -53,13 +53,17 @@ class CircuitBreaker {
     bool operator==(const Config&) const = default;
   };
   static constexpr int64_t kProbesMax = 16;
+  // This many consecutive failures trip the breaker at any call rate. Calls that overlap count
+  // once, because one short fault can fail them all.
+  static constexpr int kConsecutiveFailuresMax = 5;
 
   enum class State { kClosed, kOpen, kHalfOpen, kForcedOpen, kObserving };
   static constexpr std::array kStates = {State::kClosed, State::kOpen, State::kHalfOpen,
                                          State::kForcedOpen, State::kObserving};
   // kTimeout is a failure that used up the caller's deadline. kIgnored is an outcome that the
-  // caller caused itself, such as a cancellation; it is not counted.
-  enum class Outcome { kSuccess, kFailure, kTimeout, kIgnored };
+  // caller caused itself, such as a cancellation; it is not counted. kOverloaded is a call that the
+  // peer has shed; it counts only towards the failure rate.
+  enum class Outcome { kSuccess, kFailure, kTimeout, kIgnored, kOverloaded };
 
   // Permission for one call, to be passed to report().
   struct Permit {
@@ -136,6 +140,7 @@ class CircuitBreaker {
   std::optional<Change> report_probe_locked(const Permit& permit, Outcome outcome, bool slow,
                                             base::SteadyMs now_ms, base::Random& random);
   void count_locked(Outcome outcome, bool slow, base::SteadyMs now_ms);
+  bool keeps_failing_locked(const Permit& permit, Outcome outcome, base::SteadyMs now_ms);
   Bucket sum_locked(base::SteadyMs now_ms) const;
 
   // The current generation if all calls are admitted, otherwise 0. Lock-free fast path of
@@ -153,6 +158,8 @@ class CircuitBreaker {
   uint64_t rejected_ = 0;  // Since the last trip.
   int64_t consecutive_timeouts_ = 0;
   base::SteadyMs first_timeout_ms_ = 0;  // End of the first consecutive timeout.
+  int64_t consecutive_failures_ = 0;
+  base::SteadyMs last_failure_ms_ = 0;  // End of the last of these calls.
   // Used only while half-open.
   std::array<ProbeSlot, kProbesMax> probes_{};
   uint32_t last_probe_ = 0;

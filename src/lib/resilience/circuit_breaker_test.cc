@@ -21,7 +21,7 @@ class CircuitBreakerTest : public ::testing::Test {
     breaker_.report(*permit, outcome, now_ms_, random_);
   }
   void trip() {
-    for (int i = 0; i < 20; ++i) call(Outcome::kFailure);
+    for (int i = 0; i < 5; ++i) call(Outcome::kFailure);
     ASSERT_EQ(breaker_.state(), State::kOpen);
   }
   void wait_until_open_time_is_over() { now_ms_ += breaker_.retry_after_ms(now_ms_); }
@@ -32,22 +32,47 @@ class CircuitBreakerTest : public ::testing::Test {
   CircuitBreaker breaker_{CircuitBreaker::Config{}};
 };
 
-TEST_F(CircuitBreakerTest, OpensOnlyAfterMinimumNumberOfCalls) {
-  for (int i = 0; i < 19; ++i) call(Outcome::kFailure);
+TEST_F(CircuitBreakerTest, ShedCallsOpenOnlyAfterMinimumNumberOfCalls) {
+  for (int i = 0; i < 19; ++i) call(Outcome::kOverloaded);
   EXPECT_EQ(breaker_.state(), State::kClosed);
-  call(Outcome::kFailure);
+  call(Outcome::kOverloaded);
   EXPECT_EQ(breaker_.state(), State::kOpen);
   EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs));
 }
 
 TEST_F(CircuitBreakerTest, ConsecutiveTimeoutsOpenDespiteEarlierSuccesses) {
   for (int i = 0; i < 1'000; ++i) call(Outcome::kSuccess);
-  for (int i = 0; i < 19; ++i) call(Outcome::kTimeout);
+  for (int i = 0; i < 4; ++i) call(Outcome::kTimeout);
   call(Outcome::kSuccess);  // Resets the count of consecutive timeouts.
-  for (int i = 0; i < 19; ++i) call(Outcome::kTimeout);
+  for (int i = 0; i < 4; ++i) call(Outcome::kTimeout);
   EXPECT_EQ(breaker_.state(), State::kClosed);
   call(Outcome::kTimeout);
   EXPECT_EQ(breaker_.state(), State::kOpen);
+}
+
+TEST_F(CircuitBreakerTest, FiveConsecutiveFailuresOpenAtAnyCallRate) {
+  for (int i = 0; i < 5; ++i) {
+    now_ms_ += 3'600'000;
+    call(Outcome::kIgnored);
+    call(Outcome::kOverloaded);
+    call(i % 2 == 0 ? Outcome::kFailure : Outcome::kTimeout);
+  }
+  EXPECT_EQ(breaker_.state(), State::kOpen);
+}
+
+TEST_F(CircuitBreakerTest, OverlappingFailuresCountOnce) {
+  const auto permit = *breaker_.acquire(now_ms_, kLeaseMs);
+  for (int i = 0; i < 10; ++i) breaker_.report(permit, Outcome::kFailure, ++now_ms_, random_);
+  for (int i = 0; i < 4; ++i) call(Outcome::kFailure);
+  EXPECT_EQ(breaker_.state(), State::kOpen);
+}
+
+TEST_F(CircuitBreakerTest, JitterNeverExceedsTheLongestOpenPeriod) {
+  trip();
+  for (int i = 0; i < 100; ++i) {
+    now_ms_ += 5'000;
+    call(Outcome::kFailure);
+  }
 }
 
 TEST_F(CircuitBreakerTest, ConcurrentTimeoutsFromOnePauseDoNotOpen) {
@@ -66,7 +91,7 @@ TEST_F(CircuitBreakerTest, SnapshotShowsOneOutageFromTripToClose) {
   EXPECT_EQ(breaker_.snapshot(now_ms_).since_ms, std::nullopt);
   trip();
   const base::SteadyMs tripped_ms = now_ms_;
-  EXPECT_EQ(breaker_.snapshot(now_ms_).failures, 20u);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).failures, 5u);
   EXPECT_GT(breaker_.snapshot(now_ms_).probe_in_ms, 0);
   EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs));
   wait_until_open_time_is_over();
@@ -100,9 +125,9 @@ TEST_F(CircuitBreakerTest, WouldAdmitPredictsAcquireWithoutChangingState) {
 }
 
 TEST_F(CircuitBreakerTest, FailuresOutsideWindowAreNotCounted) {
-  for (int i = 0; i < 19; ++i) call(Outcome::kFailure);
+  for (int i = 0; i < 19; ++i) call(Outcome::kOverloaded);
   now_ms_ += 11'000;
-  for (int i = 0; i < 19; ++i) call(Outcome::kFailure);
+  for (int i = 0; i < 19; ++i) call(Outcome::kOverloaded);
   EXPECT_EQ(breaker_.state(), State::kClosed);
 }
 
@@ -135,10 +160,10 @@ TEST_F(CircuitBreakerTest, ReportsChangeOnlyAtStartAndEndOfOutage) {
     if (const auto change = breaker_.report(*permit, outcome, now_ms_, random_))
       changes.push_back(*change);
   };
-  for (int i = 0; i < 25; ++i) try_call(Outcome::kFailure);  // The last five are rejected.
+  for (int i = 0; i < 10; ++i) try_call(Outcome::kFailure);  // The last five are rejected.
   ASSERT_EQ(changes.size(), 1u);
   EXPECT_EQ(changes[0].to, State::kOpen);
-  EXPECT_EQ(changes[0].failures, 20u);
+  EXPECT_EQ(changes[0].failures, 5u);
   EXPECT_EQ(changes[0].duration_ms, breaker_.retry_after_ms(now_ms_));
   const base::SteadyMs tripped_at_ms = now_ms_;
   wait_until_open_time_is_over();
@@ -251,7 +276,7 @@ class RandomHistory {
   void finish() {
     const auto call = running_.begin() + below(running_.size());
     const auto before = breaker_.snapshot(now_ms_);
-    breaker_.report(call->permit, static_cast<Outcome>(below(4)), now_ms_, random_);
+    breaker_.report(call->permit, static_cast<Outcome>(below(5)), now_ms_, random_);
     if (call->generation != generation_) {
       EXPECT_EQ(breaker_.snapshot(now_ms_), before)
           << "an outcome from an earlier state was counted";
@@ -268,7 +293,7 @@ class RandomHistory {
   // if they succeed.
   void check_recovery() {
     if (config_.mode != CircuitBreaker::Mode::kAutomatic) return;
-    now_ms_ += config_.open_max_ms * 12 / 10 + kLeaseMs;
+    now_ms_ += config_.open_max_ms + kLeaseMs;
     for (int64_t call = 0; call < config_.probes; ++call) {
       const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
       ASSERT_TRUE(permit) << "the breaker admits no probe";

@@ -488,6 +488,10 @@ void add_get_order(rpc::Server& server, Node& node) {
       [&node](const std::shared_ptr<rpc::ServerCall>&, const wire::GetOrderRequest& request,
               const std::function<void(absl::StatusOr<wire::GetOrderReply>)>& respond) {
         node.find({request.order_id()}, [&node, respond](absl::StatusOr<Node::Found> found) {
+          if (absl::IsUnavailable(found.status())) {
+            return respond(rpc::make_error(absl::StatusCode::kUnavailable, rpc::kNoLeader,
+                                           base::view(found.status().message())));
+          }
           if (!found.ok()) return respond(found.status());
           wire::GetOrderReply reply =
               found->summary ? wire_order(*found->summary) : wire::GetOrderReply();

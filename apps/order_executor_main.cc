@@ -93,6 +93,7 @@ int run(int argc, char** argv) {
   } else {
     config->database = [&](const cluster_record::Request& request) {
       const base::DurationMs timeout_ms = cluster_record::exchange_timeout_ms(request);
+      base::WorkerPool::set_task_timeout(timeout_ms);
       return cluster_record::exchange(pool, request,
                                       base::Deadline::after(pool.clock(), timeout_ms));
     };

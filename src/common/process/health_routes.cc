@@ -1,5 +1,6 @@
 #include "process/health_routes.h"
 
+#include "base/concurrency/liveness.h"
 #include "json/json.h"
 #include "telemetry/metrics.h"
 
@@ -33,7 +34,10 @@ void add_health_routes(http::Router& router, const Readiness& readiness,
                        "1 if the process is ready (/readyz returns 200), else 0.", {},
                        [&readiness] { return readiness.report().ready ? 1.0 : 0.0; });
   router.add("GET", "/healthz", [](const std::shared_ptr<http::Exchange>& exchange) {
-    exchange->respond(http::json_response(200, json::Object{{"status", "ok"}}));
+    const std::string reason = base::liveness_failure();
+    exchange->respond(reason.empty() ? http::json_response(200, json::Object{{"status", "ok"}})
+                                     : http::json_response(503, json::Object{{"status", "hanging"},
+                                                                             {"reason", reason}}));
   });
   router.add("GET", "/readyz", [&readiness](const std::shared_ptr<http::Exchange>& exchange) {
     exchange->respond(readiness_response(readiness.report()));

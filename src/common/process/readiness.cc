@@ -1,5 +1,7 @@
 #include "process/readiness.h"
 
+#include "base/concurrency/liveness.h"
+
 namespace bookstore::process {
 
 void Readiness::set(const std::string& name, std::string reason) {
@@ -65,6 +67,8 @@ Readiness::Report Readiness::run(const std::vector<CallbackCheck>& selected) con
     for (const auto& [name, reason] : states_) report.checks.push_back({name, reason, true});
     callbacks = selected;
   }
+  if (std::string reason = base::liveness_failure(); !reason.empty())
+    report.checks.push_back({"liveness", {"unresponsive", std::move(reason)}});
   // Runs the callbacks without the lock, because they may take their own locks.
   for (const CallbackCheck& check : callbacks) {
     if (check.several) {

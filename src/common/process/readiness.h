@@ -11,7 +11,7 @@
 namespace bookstore::process {
 
 // The named readiness checks of a process, served at /readyz. The process is ready if no required
-// check reports an issue. Thread-safe.
+// check reports an issue, and it does not hang (base/concurrency/liveness.h). Thread-safe.
 class Readiness {
  public:
   struct Check {

@@ -20,6 +20,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
+#include "base/concurrency/periodic_task.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/status.h"
 #include "failure_policy/adaptive_limit.h"
@@ -28,6 +29,7 @@
 #include "rpc/caller.h"
 #include "rpc/connection/channel.h"
 #include "rpc/connection/listener.h"
+#include "rpc/poller_watch.h"
 #include "rpc/transport.h"
 #include "rpc/tsan_annotations.h"
 #include "rpc/wire.h"
@@ -41,6 +43,7 @@ namespace {
 // Upper bound on a call's deadline, which also applies to calls that have none.
 constexpr base::DurationMs kDeadlineMaxMs = 60'000;
 constexpr base::DurationMs kOverloadedLogIntervalMs = 5'000;  // Log throttle, per method.
+constexpr base::DurationMs kHealthIntervalMs = 1'000;
 constexpr base::SteadyMs kNotDraining = std::numeric_limits<base::SteadyMs>::max();
 
 base::Deadline deadline_of(const grpc::CallbackServerContext& context, const base::Clock& clock) {
@@ -258,7 +261,19 @@ class Server::Impl {
       parameters.fd = connection;
       acceptor_->HandleNewConnection(&parameters);
     });
+    watch_health();
     return port;
+  }
+
+  void watch_health() {
+    health_task_.start(
+        {.thread_name = "rpc-health", .initial_delay_ms = kHealthIntervalMs},
+        [this, poller = PollerWatch(*server_), was_serving = true](const std::stop_token&) mutable {
+          poller.check();
+          const bool serving = config_.can_serve() && base::liveness_failure().empty();
+          if (std::exchange(was_serving, serving) != serving) set_serving(serving);
+          return kHealthIntervalMs;
+        });
   }
 
   void set_serving(bool serving) {
@@ -270,6 +285,7 @@ class Server::Impl {
 
   void shutdown(base::Deadline deadline) {
     if (server_ == nullptr) return;
+    health_task_.stop();
     set_serving(false);
     listener_.reset();
     drain_ends_ms_ = clock_.steady_ms() + deadline.remaining_ms(clock_);
@@ -343,6 +359,7 @@ class Server::Impl {
                    nullptr);
         return;
       }
+      base::WorkerPool::set_task_timeout(call->deadline().remaining_ms(clock_));
       invoke(call, request.get(),
              [this, call](const absl::Status& status, const google::protobuf::MessageLite* reply) {
                send_reply(call, status, reply);
@@ -394,6 +411,7 @@ class Server::Impl {
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
   std::unique_ptr<Listener> listener_;
   std::atomic<base::SteadyMs> drain_ends_ms_{kNotDraining};
+  base::PeriodicTask health_task_;
 };
 
 Server::Server(Config config, const base::Clock& clock, checkers::OrderRegistry* registry)

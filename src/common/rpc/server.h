@@ -63,6 +63,9 @@ class Server {
     // Largest request accepted.
     size_t message_bytes_max = 1 << 20;
     std::shared_ptr<const Transport> transport = Transport::of_process();
+    // While this returns false, or the process hangs, the health status is NOT_SERVING, so that
+    // clients prefer other instances. Calls are still handled. Runs every second on its own thread.
+    std::function<bool()> can_serve = [] { return true; };
   };
   // `failures` counts all error replies, including the `overloaded` ones. `without_order` counts
   // accepted calls that carry no order metadata.

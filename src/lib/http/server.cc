@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "base/concurrency/liveness.h"
 #include "base/status.h"
 #include "http/address.h"
 #include "http/public_url.h"
@@ -146,12 +147,15 @@ absl::StatusOr<int> Server::Impl::start() {
 
 void Server::Impl::run() {
   pthread_setname_np(pthread_self(), "http");
-  core_->io.run();
+  for (base::EventLoopWatch watch("HTTP"); !core_->io.stopped();) {
+    watch.ran();
+    core_->io.run_for(std::chrono::seconds(1));
+  }
   {
     const std::lock_guard lock(core_->mutex);
     core_->stopped = true;
   }
-  // Run tasks that were posted after run() returned but before `stopped` was set. Their sessions
+  // Run tasks that were posted after the loop ended but before `stopped` was set. Their sessions
   // are already closed.
   core_->io.restart();
   core_->io.poll();

@@ -196,8 +196,9 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
       std::make_shared<base::WorkerPool>("register", limits.threads + limits.queue_capacity, 0);
   server.handle_async(
       wire::kRegisterPaymentMethod,
-      [&vault, reads](const auto& call, const auto& request, const auto& respond) {
-        if (reads->try_submit([&vault, call, request, respond] {
+      [&vault, &clock, reads](const auto& call, const auto& request, const auto& respond) {
+        if (reads->try_submit([&vault, &clock, call, request, respond] {
+              base::WorkerPool::set_task_timeout(call->deadline().remaining_ms(clock));
               respond(register_payment_method(vault, *call, request));
             })) {
           return;
@@ -214,6 +215,7 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
             std::max(kAuthoriseRemainingMinMs, deadline.remaining_ms(clock) * 3 / 4);
         const auto task = [&authoriser, &clock, call, request, respond, deadline, needed_ms] {
           if (deadline.remaining_ms(clock) < needed_ms) return respond(to_reply(Authorisation{}));
+          base::WorkerPool::set_task_timeout(deadline.remaining_ms(clock));
           respond(authorise(authoriser, *call, request, deadline));
         };
         if (!(request.background() ? background : shopper)->try_submit(task))

@@ -2,11 +2,21 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <system_error>
 
+#include "absl/strings/str_cat.h"
 #include "base/check.h"
 
 namespace bookstore::base {
+namespace {
+
+constexpr DurationMs kOverdueMs = 30'000;
+constexpr SteadyMs kNoTaskDeadline = INT64_MAX;
+
+thread_local std::atomic<SteadyMs>* task_deadline_ms = nullptr;
+
+}  // namespace
 
 WorkerPool::WorkerPool(std::string name, size_t max_threads, size_t queue_capacity)
     : name_(std::move(name)), max_threads_(max_threads), queue_capacity_(queue_capacity) {
@@ -78,8 +88,24 @@ uint64_t WorkerPool::rejected() const {
   return rejected_;
 }
 
+void WorkerPool::set_task_timeout(DurationMs timeout_ms) {
+  if (task_deadline_ms != nullptr) *task_deadline_ms = SystemClock().steady_ms() + timeout_ms;
+}
+
+std::string WorkerPool::overdue_reason(SteadyMs now_ms) const {
+  const std::lock_guard lock(mutex_);
+  const auto overdue = [now_ms](SteadyMs deadline_ms) {
+    return deadline_ms <= now_ms - kOverdueMs;
+  };
+  if (deadlines_ms_.empty() || !std::all_of(deadlines_ms_.begin(), deadlines_ms_.end(), overdue))
+    return "";
+  return absl::StrCat("all '", name_, "' workers are at least ", kOverdueMs / 1'000,
+                      " s past their deadlines");
+}
+
 void WorkerPool::run() {
   std::unique_lock lock(mutex_);
+  task_deadline_ms = &deadlines_ms_.emplace_back(kNoTaskDeadline);
   for (;;) {
     ready_.wait(lock, [this] { return stopping_ || !queue_.empty(); });
     if (queue_.empty()) return;  // The pool is stopping and the queue is drained.
@@ -90,6 +116,7 @@ void WorkerPool::run() {
     task();
     // Destroy the captures outside the lock: their destructors may be slow or call this pool.
     task = nullptr;
+    *task_deadline_ms = kNoTaskDeadline;
     lock.lock();
     ++idle_threads_;
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
@@ -9,6 +10,8 @@
 #include <string>
 #include <thread>
 #include <vector>
+
+#include "base/concurrency/liveness.h"
 
 namespace bookstore::base {
 
@@ -31,6 +34,11 @@ class WorkerPool {
   // Must not be called from a pool thread.
   void stop();
 
+  // Declares that the calling task ends within `timeout_ms`, even if its dependencies hang. The
+  // process fails its liveness check while all threads of a pool are 30 s past that time. Does
+  // nothing outside a pool.
+  static void set_task_timeout(DurationMs timeout_ms);
+
   size_t queued() const;
   size_t threads() const;
   size_t busy() const;  // Threads that are running a task.
@@ -40,6 +48,7 @@ class WorkerPool {
 
  private:
   void run();
+  std::string overdue_reason(SteadyMs now_ms) const;
   // Starts a thread. Returns false at the thread limit or if creation fails. Requires mutex_.
   bool add_thread();
 
@@ -54,7 +63,9 @@ class WorkerPool {
   size_t idle_threads_ = 0;
   uint64_t rejected_ = 0;
   bool stopping_ = false;
-  std::vector<std::thread> threads_;  // Does not grow once stopping_ is set.
+  std::vector<std::thread> threads_;                // Does not grow once stopping_ is set.
+  std::deque<std::atomic<SteadyMs>> deadlines_ms_;  // Each thread writes its own without the lock.
+  const LivenessCheck liveness_{[this](SteadyMs now_ms) { return overdue_reason(now_ms); }};
 };
 
 }  // namespace bookstore::base

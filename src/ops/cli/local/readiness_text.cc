@@ -32,7 +32,9 @@ absl::StatusOr<json::Value> query_service(const platform::Endpoints& endpoints,
                                           const std::string& service, const base::Clock& clock) {
   rpc::HealthCheck check(service.substr(0, service.find('-')), endpoints.grpc_address(service),
                          clock);
-  BOOKSTORE_RETURN_IF_ERROR(check.check(base::Deadline::after(clock, kReadyzMs)));
+  absl::Status health = check.check(base::Deadline::after(clock, kReadyzMs));
+  // /readyz has the reason for NOT_SERVING.
+  if (!health.ok() && !absl::IsFailedPrecondition(health)) return health;
   return get_readyz(
       static_cast<uint16_t>(endpoints.grpc.at(service) + platform::kMetricsPortOffset), clock);
 }

@@ -9,7 +9,9 @@ constexpr api::Route kGetLiveness{
     .id = "getLiveness",
     .tag = "monitoring",
     .summary = "Check liveness",
-    .description = "Returns 200 while the process is running. Does not check dependencies.",
+    .description =
+        "Returns 200 while this listener responds. Does not check dependencies. The same path on "
+        "the metrics listener also checks the worker threads.",
     .caller = api::Caller::kAnyone,
     .limit = api::Limit::kNone,
     .dispatch = api::Dispatch::kNone,

@@ -139,6 +139,7 @@ Node::Status Node::status() const {
 void Node::run() {
   bool closed = false;
   do {
+    loop_watch_.ran();
     // Tasks that were posted before the queue closed still run.
     closed = task_queue_->closed();
     for (TaskQueue::Task& task : task_queue_->take(wait_ms())) task();
@@ -150,6 +151,7 @@ void Node::run() {
     dispatch_work(replica().take_work());
     publish();
   } while (!closed);
+  loop_watch_.stopped();
 }
 
 // Runs one iteration of the event loop, repeating until no more entries are due to be appended.

@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/concurrency/liveness.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/random.h"
 #include "order_executor/member/member.h"
@@ -218,6 +219,8 @@ class Node {
                  const Replica::Done<std::optional<Configure>>& done);
 
   Status status() const;
+  // Returns a message if the event loop hangs, so that status() is out of date, and otherwise "".
+  std::string loop_failure() const { return loop_watch_.failure(); }
   // Returns the current cluster time (the clock stamped on log entries; clock/cluster_clock.h),
   // or empty unless this node is the leader and its clock is synchronised.
   std::optional<base::WallMs> time_ms() const;
@@ -277,6 +280,7 @@ class Node {
   const std::shared_ptr<TaskQueue> task_queue_ = std::make_shared<TaskQueue>();
   OnTransitions on_transitions_;
   OnFatal on_fatal_;
+  base::EventLoopWatch loop_watch_{"Raft"};
   std::thread thread_;
   base::WorkerPool log_writer_{"log", 1, 2};  // at most one log write and one clock checkpoint
   base::WorkerPool database_caller_{"database", 1, 1};

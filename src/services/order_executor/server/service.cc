@@ -507,6 +507,8 @@ void add_status(rpc::Server& server, Node& node, const RpcParticipants& particip
       [&node, &participants](
           const std::shared_ptr<rpc::ServerCall>&, const wire::StatusRequest& request,
           const std::function<void(absl::StatusOr<wire::StatusReply>)>& respond) {
+        if (const std::string failure = node.loop_failure(); !failure.empty())
+          return respond(absl::UnavailableError(failure));
         wire::StatusReply reply = write(node.status());
         if (request.with_breakers()) {
           for (const rpc::BreakerReport& breaker : participants.breakers())

@@ -28,7 +28,9 @@ int run(int argc, char** argv) {
     return 0;
   postgres::HealthProbe probe(pool, {.trial_write = {"SELECT inventory.try_writes()"}});
   inventory::Store store(pool, "inventory");
-  rpc::Server server({.listen = process.listen(), .threads = options.size("threads")},
+  rpc::Server server({.listen = process.listen(),
+                      .threads = options.size("threads"),
+                      .can_serve = [&probe] { return probe.reachable(); }},
                      process.clock());
   inventory::add_service(server, store, process.metrics());
   server.export_metrics(process.metrics());

@@ -109,7 +109,9 @@ int run(int argc, char** argv) {
   payment::Refunds refunds(pool, provider->name(), refund_provider, sandbox_refunds,
                            process.metrics());
   payment::Resolver resolver(pool, *provider, refund_provider);
-  rpc::Server server({.listen = process.listen(), .threads = options.size("threads")},
+  rpc::Server server({.listen = process.listen(),
+                      .threads = options.size("threads"),
+                      .can_serve = [&probe] { return probe.reachable(); }},
                      process.clock());
   payment::add_service(server, vault, payments, process.metrics());
   payment::add_intent_methods(server, vault, authoriser, process.clock(),

@@ -86,7 +86,9 @@ int run(int argc, char** argv) {
       store, {pool, store, (*models)->current().settings().unrelated_cosine}, process.clock(),
       process.metrics());
   checkers::OrderRegistry ledger(process::registry_config(options, "suggestions"), process.clock());
-  rpc::Server server({.listen = process.listen(), .threads = options.size("threads")},
+  rpc::Server server({.listen = process.listen(),
+                      .threads = options.size("threads"),
+                      .can_serve = [&probe] { return probe.reachable(); }},
                      process.clock(), &ledger);
   service.register_on(server);
   search.register_on(server);

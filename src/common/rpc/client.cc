@@ -279,18 +279,21 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     const bool fail_over = fails_over_after(status);
     // admit() limits it again.
     if (fail_over || (shortened_ && can_fail_over())) options_.deadline = caller_deadline_;
-    // A call that this client has ended early is repeated regardless of the retry budget.
-    const bool ended_early = shortened_ && can_fail_over() && absl::IsDeadlineExceeded(status);
+    // Regardless of the retry budget, a call is repeated if this client has ended it early, or once
+    // at a working instance. The failed one is now ejected, so such retries are few.
+    const bool exempt = can_fail_over() &&
+                        ((shortened_ && absl::IsDeadlineExceeded(status)) ||
+                         (attempts_ == 1 && is_instance_failure(status) && other_is_available()));
     bool again = false;
     {
       const std::lock_guard lock(mutex_);
       context_.reset();
-      again = !cancelled_ && options_.idempotent &&
-              (fail_over || ended_early || is_retryable(status)) && !retry_is_futile();
+      again = !cancelled_ && options_.idempotent && (fail_over || exempt || is_retryable(status)) &&
+              !retry_is_futile();
     }
     const base::DurationMs pause_ms = backoff_ms();
     if (!again || options_.deadline.remaining_ms(client_->clock_) <= pause_ms ||
-        !(ended_early || guard_entry().guard.may_retry(*permit_, attempts_ - 1))) {
+        !(exempt || guard_entry().guard.may_retry(*permit_, attempts_ - 1))) {
       finish(std::move(status));
       return;
     }
@@ -300,8 +303,11 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
 
   void update_ejection(const absl::Status& status) {
     if (status.ok()) return instance_->ejection().call_succeeded();
-    if (absl::IsDeadlineExceeded(status) && !deadline_near_ && !options_.long_poll)
-      instance_->ejection().call_timed_out(client_->clock_.steady_ms());
+    const bool timed_out =
+        absl::IsDeadlineExceeded(status) && !deadline_near_ && !options_.long_poll;
+    // An instance without a connection is avoided anyway, and may serve as soon as it has one.
+    if (timed_out || (is_instance_failure(status) && !instance_->unreachable()))
+      instance_->ejection().call_failed(client_->clock_.steady_ms());
   }
 
   bool can_fail_over() const {
@@ -312,7 +318,9 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   bool has_alternative() const {
     const bool repeated =
         options_.caller_fails_over || (options_.idempotent && attempts_ == 0 && can_fail_over());
-    if (!repeated) return false;
+    return repeated && other_is_available();
+  }
+  bool other_is_available() const {
     const auto other = client_->instances_.choose(traffic_class_, instance_.get());
     return other != instance_ && other->availability() == Availability::kAvailable;
   }
@@ -498,6 +506,13 @@ size_t Client::available_peers() const {
   const auto current = impl_->instances_.current();
   return static_cast<size_t>(std::ranges::count(
       *current, Availability::kAvailable, [](const auto& one) { return one->availability(); }));
+}
+
+bool Client::check_health() {
+  const auto current = impl_->instances_.current();
+  std::vector<std::future<bool>> checks;
+  for (const auto& instance : *current) checks.push_back(instance->check_health());
+  return std::ranges::count_if(checks, [](auto& check) { return check.get(); }) > 0;
 }
 
 std::string Client::choose(std::string_view avoid) const {

@@ -126,6 +126,9 @@ class Client {
   bool has_several_known_peers() const;
   // Returns how many of peers() are connected and not ejected (rpc/load_balancer.h).
   size_t available_peers() const;
+  // Sends a health check to every instance, on the connection that calls use, and ejects those that
+  // fail it. Returns true if any is serving. Ignores the breakers, and blocks for up to 1 s.
+  bool check_health();
   // Returns the address of the instance that should handle a new order (rpc/load_balancer.h).
   // `avoid` is the address of an instance that has already failed this order; it is a last resort.
   std::string choose(std::string_view avoid = {}) const;

@@ -51,6 +51,16 @@ void start_health_check(const std::shared_ptr<grpc::Channel>& channel, base::Dur
                  std::move(ended));
 }
 
+std::future<std::pair<grpc::Status, bool>> start_health_check(
+    const std::shared_ptr<grpc::Channel>& channel, base::DurationMs timeout_ms) {
+  const auto ended = std::make_shared<std::promise<std::pair<grpc::Status, bool>>>();
+  auto result = ended->get_future();
+  start_health_check(channel, timeout_ms, [ended](const grpc::Status& status, bool serving) {
+    ended->set_value({status, serving});
+  });
+  return result;
+}
+
 class HealthCheck::Impl {
  public:
   Impl(const std::string& role, std::string address, const base::Clock& clock)
@@ -61,12 +71,7 @@ class HealthCheck::Impl {
   std::future<absl::Status> start(base::Deadline deadline) {
     if (is_dns_name(address_))
       return std::async(std::launch::deferred, [this] { return check_resolved(address_); });
-    const auto ended = std::make_shared<std::promise<std::pair<grpc::Status, bool>>>();
-    auto result = ended->get_future();
-    start_health_check(channel_.get(), deadline.remaining_ms(clock_),
-                       [ended](const grpc::Status& status, bool serving) {
-                         ended->set_value({status, serving});
-                       });
+    auto result = start_health_check(channel_.get(), deadline.remaining_ms(clock_));
     return std::async(std::launch::deferred, [this, result = std::move(result)]() mutable {
       const auto [status, serving] = result.get();
       return record(status, serving);

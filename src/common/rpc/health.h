@@ -20,6 +20,9 @@ namespace bookstore::rpc {
 // call and whether the server is SERVING. Internal to rpc.
 void start_health_check(const std::shared_ptr<grpc::Channel>& channel, base::DurationMs timeout_ms,
                         std::function<void(const grpc::Status&, bool serving)> done);
+// As above, but returns the two values in a future.
+std::future<std::pair<grpc::Status, bool>> start_health_check(
+    const std::shared_ptr<grpc::Channel>& channel, base::DurationMs timeout_ms);
 
 // Client of the standard gRPC health protocol (grpc.health.v1) for one server. It uses its own
 // channel and bypasses the circuit breakers. Not thread-safe.

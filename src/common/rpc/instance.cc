@@ -177,6 +177,19 @@ Availability Instance::availability() {
   return Availability::kEjected;
 }
 
+std::future<bool> Instance::check_health() {
+  if (!allowed_.ok()) return std::async(std::launch::deferred, [] { return false; });
+  auto result = start_health_check(channel_.get(), Ejection::kCheckIntervalMs);
+  return std::async(std::launch::deferred, [this, result = std::move(result)]() mutable {
+    const auto [status, serving] = result.get();
+    channel_.record(status);
+    if (!serving && channel_.connected()) ejection_->call_failed(clock_.steady_ms());
+    // Without calls, nothing else would end the ejection.
+    if (serving) availability();
+    return serving;
+  });
+}
+
 Instances::Instances(const Client::Config& client, const base::Clock& clock, base::Random& random)
     : client_(client),
       has_dns_name_(std::ranges::any_of(client.addresses, is_dns_name)),

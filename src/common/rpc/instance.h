@@ -3,6 +3,7 @@
 #include <array>
 #include <atomic>
 #include <deque>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -105,6 +106,8 @@ class Instance {
   Ejection& ejection() { return *ejection_; }
   // Also starts to connect, or starts the health check that ends an ejection. Does not block.
   Availability availability();
+  // Starts a health check. The result's get() waits for it and ejects this instance if it failed.
+  std::future<bool> check_health();
 
  private:
   const Client::Peer peer_;

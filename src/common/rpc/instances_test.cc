@@ -83,6 +83,26 @@ TEST_F(InstancesTest, UnpinnedCallFailsOverToOtherInstance) {
   EXPECT_EQ(client_->counters(1).failures, 0u);
 }
 
+TEST_F(InstancesTest, FailingInstanceIsEjectedAndItsCallIsRepeatedWithoutABudget) {
+  failure_policy::FailurePolicy policy;
+  policy.calls[{"fraud", failure_policy::TrafficClass::kCheckout}] = {.deadline_ms = 5'000,
+                                                                      .retries = 0};
+  policies_.use(policy);
+  down_ = 0;
+  servers_[0]->set_serving(false);
+  for (int i = 0; i < 100; ++i) ASSERT_OK(score());
+  EXPECT_EQ(calls_[0], 1);
+}
+
+TEST_F(InstancesTest, HealthCheckEjectsAnInstanceBeforeACallFails) {
+  servers_[0]->set_serving(false);
+  EXPECT_TRUE(client_->check_health());
+  EXPECT_EQ(client_->available_peers(), 1u);
+  servers_[1]->set_serving(false);
+  EXPECT_FALSE(client_->check_health());
+  EXPECT_OK(score()) << "ejected instances are the last resort";
+}
+
 TEST_F(InstancesTest, InstanceWithOpenBreakerIsNotChosen) {
   down_ = 1;
   const std::string bad = client_->peers()[1].address, good = client_->peers()[0].address;

@@ -32,7 +32,7 @@ size_t choose(std::span<const Candidate> candidates, std::optional<size_t> avoid
   return eligible[second_has_less ? second : first];
 }
 
-void Ejection::call_timed_out(base::SteadyMs now_ms) {
+void Ejection::call_failed(base::SteadyMs now_ms) {
   constexpr base::Backoff kEjectionBackoff{.initial_ms = 500, .max_ms = 8'000};
   const std::lock_guard lock(mutex_);
   if (!check_at_ms_) check_at_ms_ = now_ms + kEjectionBackoff.delay_ms(ejections_++);

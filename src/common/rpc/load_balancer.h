@@ -30,8 +30,8 @@ struct Candidate {
 size_t choose(std::span<const Candidate> candidates, std::optional<size_t> avoid,
               base::Random& random);
 
-// Excludes an instance from load balancing after a timeout, until a health check or a call
-// succeeds. Unlike a circuit breaker, it reacts to the first timeout and does not probe with real
+// Excludes an instance from load balancing after a failure, until a health check or a call
+// succeeds. Unlike a circuit breaker, it reacts to the first failure and does not probe with real
 // calls. The first health check is due after 0.5 s. That delay doubles, up to 8 s, with each
 // ejection since the last successful call. Thread-safe.
 class Ejection {
@@ -39,7 +39,7 @@ class Ejection {
   // Timeout of a health check, and the interval between two.
   static constexpr base::DurationMs kCheckIntervalMs = 1'000;
 
-  void call_timed_out(base::SteadyMs now_ms);
+  void call_failed(base::SteadyMs now_ms);
   void call_succeeded();
   // Returns true if the caller must start a health check now.
   bool start_check(base::SteadyMs now_ms);

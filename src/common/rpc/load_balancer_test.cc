@@ -62,8 +62,8 @@ TEST_F(LoadBalancerTest, PrefersBetterAvailabilityOverFewerCallsAndOverAvoidance
 TEST(Ejection, LastsUntilHealthCheckSucceeds) {
   Ejection ejection;
   EXPECT_FALSE(ejection.start_check(0));
-  ejection.call_timed_out(0);
-  ejection.call_timed_out(400);
+  ejection.call_failed(0);
+  ejection.call_failed(400);
   EXPECT_FALSE(ejection.start_check(499));
   EXPECT_TRUE(ejection.start_check(500));
   EXPECT_FALSE(ejection.start_check(1'499));
@@ -77,13 +77,13 @@ TEST(Ejection, DelayDoublesUntilCallSucceeds) {
   Ejection ejection;
   for (const base::DurationMs delay_ms : {500, 1'000, 2'000, 4'000, 8'000, 8'000}) {
     ejection.check_succeeded();
-    ejection.call_timed_out(0);
+    ejection.call_failed(0);
     EXPECT_FALSE(ejection.start_check(delay_ms - 1));
     EXPECT_TRUE(ejection.start_check(delay_ms));
   }
   ejection.call_succeeded();
   EXPECT_FALSE(ejection.ejected());
-  ejection.call_timed_out(0);
+  ejection.call_failed(0);
   EXPECT_TRUE(ejection.start_check(500));
 }
 

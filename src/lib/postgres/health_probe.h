@@ -54,6 +54,8 @@ class HealthProbe {
   // Returns why the process cannot use the database: empty if the last check found no issue, and
   // HealthIssue::not_checked() until the first one completes. Non-blocking and thread-safe.
   base::HealthIssue issue() const;
+  // Returns false if this process cannot query the database, although others may be able to.
+  bool reachable() const { return issue().code != base::HealthIssue::kFailing; }
   // Returns an issue of check_standby() that does not stop orders, such as kOneServer. Empty unless
   // the pool's conninfo lists several servers. Non-blocking and thread-safe.
   base::HealthIssue warning() const;

@@ -37,6 +37,19 @@ absl::Status bootstrap_benchmark(order_executor::Disk& disk,
   return bootstrap_if_empty(disk, config.replica.driver, {voters.begin(), voters.end()});
 }
 
+// Reports to `node` whether it could execute orders, and returns the delay until the next check.
+base::DurationMs check_dependencies(const postgres::HealthProbe& database,
+                                    order_executor::RpcParticipants& participants,
+                                    order_executor::Node& node) {
+  std::string reason = participants.check_health();
+  if (const auto issue = database.issue();
+      !issue.empty() && issue.code != base::HealthIssue::kNotChecked)
+    reason = "it cannot use PostgreSQL: " + issue.reason;
+  if (reason.empty()) reason = base::liveness_failure();
+  node.set_missing_dependency(reason);
+  return reason.empty() ? 1'000 : 200;
+}
+
 int run(int argc, char** argv) {
   process::Process process(configuration::program_of(configuration::kExecutor), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
@@ -125,7 +138,13 @@ int run(int argc, char** argv) {
       "disk", [&] { return node.status().slow_disk; }, /*required=*/false);
   process.readiness().add_check(
       "commits", [&] { return node.status().slow_database; }, /*required=*/false);
-  if (!benchmark) process::add_database_checks(process, probe);
+  base::PeriodicTask dependency_checks;
+  if (!benchmark) {
+    process::add_database_checks(process, probe);
+    dependency_checks.start({.thread_name = "dependencies"}, [&](const std::stop_token&) {
+      return check_dependencies(probe, participants, node);
+    });
+  }
   if (const auto port = server.start(); !port.ok()) return process.fail(port.status());
   process.set_ready(true);
   return process.run_until_stopped([&](base::Deadline deadline) {

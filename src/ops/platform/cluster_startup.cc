@@ -165,6 +165,11 @@ ClusterAssessment assess_cluster(const std::vector<ObservedMember>& members, int
   if (closed) result.problems.push_back(closure_text(*leader));
   if (closed || leader->disk_full()) result.state = ClusterState::kClosed;
   if (result.state != ClusterState::kFormed) return result;
+  if (leader->membership_changing()) {
+    result.state = ClusterState::kPending;
+    result.problems = {"a membership change is in progress"};
+    return result;
+  }
   for (const executor::Member& member : leader->members()) {
     if (member.id() <= static_cast<uint64_t>(target_size)) continue;
     result.state = ClusterState::kPending;

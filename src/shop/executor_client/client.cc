@@ -386,7 +386,8 @@ void Client::cache_findings(const std::vector<MemberStatus>& statuses) {
   findings.queue_full = leader != nullptr && leader->queue_full();
   const auto responded = [](const MemberStatus& member) { return member.status.ok(); };
   const std::lock_guard lock(mutex_);
-  if (leader != nullptr) {
+  // A leader that cannot commit accepts no more orders than a missing one.
+  if (leader != nullptr && !leader->majority_lagging()) {
     election_ends_ms_.reset();
   } else if (!election_ends_ms_) {
     election_ends_ms_ = clock_.steady_ms() + kElectionMs;
@@ -464,8 +465,6 @@ std::vector<rpc::BreakerReport> Client::breakers() const {
 }
 
 // The operator commands of Client.
-
-namespace {}  // namespace
 
 absl::StatusOr<executor::AdminReply> Client::retry_order(const std::string& order_id,
                                                          const CallScope& scope) {

@@ -14,9 +14,6 @@ namespace {
 namespace executor = contracts::executor;
 using Row = ClusterReport::Row;
 
-// A healthy member may lag by up to this many in-flight entries.
-constexpr uint64_t kLagWarningEntries = 1'000;
-
 const executor::Member* find_member(const executor::StatusReply* leader, uint64_t id) {
   if (leader == nullptr) return nullptr;
   for (const executor::Member& member : leader->members()) {
@@ -150,6 +147,15 @@ std::vector<Row> rows_of(const std::vector<MemberStatus>& members) {
   return rows;
 }
 
+// Returns true if `member` lacks a dependency that another voter has, so that the fault is its own.
+bool is_cut_off(const ClusterReport& report, const executor::StatusReply& member) {
+  return !member.missing_dependency().empty() &&
+         std::ranges::any_of(report.members, [](const Row& row) {
+           return (row.role == "leader" || row.role == "follower") &&
+                  row.status.missing_dependency().empty();
+         });
+}
+
 void explain_participant(ClusterReport& report, const executor::StatusReply& leader,
                          const std::string& participant, bool paused) {
   bool has_breaker = false, forced_open = false, has_failed = false;  // over all its instances
@@ -164,6 +170,8 @@ void explain_participant(ClusterReport& report, const executor::StatusReply& lea
         absl::StrCat(participant,
                      " is disabled by a breaker override: accepted orders wait until "
                      "the override is removed (see './bookstore breakers')"));
+  } else if (is_cut_off(report, leader)) {
+    return;  // member_issue() names the leader.
   } else if (paused && has_breaker && !has_failed) {
     report.issues.push_back(
         absl::StrCat(participant,
@@ -173,8 +181,7 @@ void explain_participant(ClusterReport& report, const executor::StatusReply& lea
     report.issues.push_back(absl::StrCat(
         participant,
         " is not responding: accepted orders wait until it recovers. ./bookstore status shows "
-        "whether it "
-        "has lost the database or hangs (if it hangs, kill -9 it to trigger a restart)"));
+        "whether it has lost the database or hangs"));
   }
 }
 
@@ -233,8 +240,9 @@ std::string member_issue(const ClusterReport& report, const Row& row,
   if (row.role == "non_member" && (cause.empty() || (report.leader != 0 && row.status.has_log())))
     return subject + " is not in the cluster: stop it, or add it with './bookstore cluster add'";
   if (!cause.empty()) return subject + cause;
-  if (row.lag_entries > kLagWarningEntries)
-    return absl::StrCat(subject, " is ", row.lag_entries, " entries behind");
+  if (is_cut_off(report, row.status))
+    return absl::StrCat(subject, " cannot execute orders, although another member can: ",
+                        row.status.missing_dependency());
   return "";
 }
 

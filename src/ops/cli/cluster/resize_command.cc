@@ -59,7 +59,7 @@ ResizeStep plan_shrinking(const ClusterReport& report, uint64_t size) {
   const auto cluster = platform::assess_cluster(members, static_cast<int>(size));
   if (cluster.remove == 0)
     return {"no member can be removed: " + absl::StrJoin(cluster.problems, "; ")};
-  // A leader that removed itself would leave the cluster without one for an election timeout.
+  // One transfer suffices for all removals if its target remains.
   if (report.leader > size)
     return {.change = executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, .id = 1};
   return {.change = executor::CLUSTER_CHANGE_REMOVE, .id = cluster.remove};
@@ -89,6 +89,9 @@ std::optional<ResizeStep> plan_growing(const ClusterReport& report, uint64_t siz
 std::optional<ResizeStep> plan_resize(const ClusterReport& report, const ResizeArguments& arguments,
                                       base::DurationMs silence_ms) {
   std::optional<ResizeStep> step = plan_growing(report, arguments.size);
+  if (const auto* leader = find_row(report, report.leader);
+      leader != nullptr && leader->status.membership_changing())
+    return ResizeStep{"a membership change is in progress"};
   // Additions come first, because a removal needs all the members that remain.
   if (step && step->obstacle.empty()) return step;
   if (has_member_above(report, arguments.size)) return plan_shrinking(report, arguments.size);

@@ -134,6 +134,14 @@ std::vector<rpc::BreakerReport> RpcParticipants::breakers() const {
   return breakers;
 }
 
+std::string RpcParticipants::check_health() {
+  for (rpc::Client* const participant : {&inventory_, &payment_}) {
+    if (!participant->check_health())
+      return "it reaches no working instance of " + participant->peer();
+  }
+  return "";
+}
+
 void RpcParticipants::call(const OutgoingCall& call, Done done) {
   if (!calls_allowed_())
     return done(

@@ -31,6 +31,10 @@ class RpcParticipants final : public Participants {
   const rpc::Client& inventory() const { return inventory_; }
   const rpc::Client& payment() const { return payment_; }
 
+  // Returns a message if no instance of a participant passes a health check, and otherwise "".
+  // Blocks for up to 2 s. Thread-safe.
+  std::string check_health();
+
   // Returns the state of both clients' circuit breakers. Thread-safe.
   std::vector<rpc::BreakerReport> breakers() const;
 

@@ -22,7 +22,7 @@ Rejection reject(std::string_view code, std::string message) {
   return {std::string(code), std::move(message)};
 }
 
-ClusterChangePlan plan_removal(const raft::Core& leader, const IsActive& is_active,
+ClusterChangePlan plan_removal(const raft::Core& leader, const IsHealthy& is_healthy,
                                raft::NodeId id) {
   const raft::ConfState config = leader.tracker().config().state();
   const bool votes = std::count(config.voters.begin(), config.voters.end(), id) != 0;
@@ -31,19 +31,18 @@ ClusterChangePlan plan_removal(const raft::Core& leader, const IsActive& is_acti
   if (remaining == 0)
     return reject("last_voter", absl::StrCat("member ", id, " is the only voter"));
   const auto working = static_cast<size_t>(
-      std::count_if(config.voters.begin(), config.voters.end(), [&](raft::NodeId voter) {
-        return voter != id && (voter == leader.id() || is_active(voter));
-      }));
+      std::count_if(config.voters.begin(), config.voters.end(),
+                    [&](raft::NodeId voter) { return voter != id && is_healthy(voter); }));
   if (working >= remaining / 2 + 1) return change_of(ConfChangeKind::kRemove, id);
   return reject("no_majority",
                 absl::StrCat("without member ", id, " only ", working, " of ", remaining,
-                             " voters would respond, which is no majority: restart "
-                             "the unreachable members first"));
+                             " voters would be healthy, which is no majority: first repair or "
+                             "remove the members that './bookstore cluster why' names"));
 }
 
 }  // namespace
 
-ClusterChangePlan plan_change(const raft::Core& leader, const IsActive& is_active,
+ClusterChangePlan plan_change(const raft::Core& leader, const IsHealthy& is_healthy,
                               ClusterChange change, raft::NodeId id) {
   const raft::Configuration& config = leader.tracker().config();
   if (config.voters.joint()) {
@@ -63,25 +62,25 @@ ClusterChangePlan plan_change(const raft::Core& leader, const IsActive& is_activ
     return change_of(ConfChangeKind::kAddLearner, id);
   }
   if (!member) return reject("unknown_member", absl::StrCat("the cluster has no member ", id));
-  if (change == ClusterChange::kRemove) return plan_removal(leader, is_active, id);
+  if (change == ClusterChange::kRemove) return plan_removal(leader, is_healthy, id);
   if (id == leader.id())
     return reject("already_leader", absl::StrCat("member ", id, " is already the leader"));
   if (config.learners.contains(id)) {
     return reject("learner", absl::StrCat("member ", id, " is still catching up and cannot vote"));
   }
-  if (!is_active(id)) {
-    return reject("unreachable", absl::StrCat("member ", id, " is not responding"));
+  if (!is_healthy(id)) {
+    return reject("unreachable", absl::StrCat("member ", id, " is not responding or lags behind"));
   }
   return std::monostate();
 }
 
-std::optional<ConfChange> plan_promotion(const raft::Core& leader, const IsActive& is_active) {
+std::optional<ConfChange> plan_promotion(const raft::Core& leader, const IsHealthy& is_healthy) {
   const raft::Configuration& config = leader.tracker().config();
   if (config.voters.joint()) return std::nullopt;
   for (const auto& [id, peer] : leader.tracker().progress()) {
     const bool caught_up = peer.state() == raft::ProgressState::kReplicate &&
                            peer.match() + kCaughtUpEntries >= leader.log().last_index();
-    if (peer.is_learner && is_active(id) && caught_up) {
+    if (peer.is_learner && is_healthy(id) && caught_up) {
       return change_of(ConfChangeKind::kAddVoter, id);
     }
   }

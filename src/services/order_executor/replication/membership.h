@@ -17,19 +17,20 @@ enum class ClusterChange { kAdd, kRemove, kTransferLeadership };
 // rejection.
 using ClusterChangePlan = std::variant<raft::ConfChange, std::monostate, Rejection>;
 
-// Returns true if a message from the given member arrived recently (Replica: within 500 ms).
-using IsActive = std::function<bool(raft::NodeId)>;
+// Returns true if the given member responds and stores entries in time (docs/protocol.md G14).
+using IsHealthy = std::function<bool(raft::NodeId)>;
 // Plans `change` for member `id`. A new member joins as a learner, so that an empty or unreachable
 // member cannot block commits. The rejection codes are:
 //   any       change_in_progress
 //   add       bad_id, already_member, too_many (7 members at most)
-//   remove    unknown_member, last_voter, no_majority (no active majority would remain)
+//   remove    unknown_member, last_voter, no_majority (no healthy majority would remain)
 //   transfer  unknown_member, already_leader, learner, unreachable
-ClusterChangePlan plan_change(const raft::Core& leader, const IsActive& is_active,
+ClusterChangePlan plan_change(const raft::Core& leader, const IsHealthy& is_healthy,
                               ClusterChange change, raft::NodeId id);
 
-// Returns the promotion of one active learner that is within 64 entries of the leader's log, or
+// Returns the promotion of one healthy learner that is within 64 entries of the leader's log, or
 // empty if there is none or the configuration is joint.
-std::optional<raft::ConfChange> plan_promotion(const raft::Core& leader, const IsActive& is_active);
+std::optional<raft::ConfChange> plan_promotion(const raft::Core& leader,
+                                               const IsHealthy& is_healthy);
 
 }  // namespace bookstore::order_executor

@@ -45,6 +45,7 @@ constexpr size_t kSmallSnapshot = 1 << 20;  // bytes; smaller snapshots are chea
 constexpr size_t kQueuedWritesMax = 4'096;
 // A write that starts a segment has this many syncs, so a smaller ratio proves no slower disk.
 constexpr int kSyncsPerWriteMax = 6;
+constexpr int kLagTicksMin = 60;
 
 // Returns false for what no correct member sends over the network, beyond raft::is_malformed().
 bool is_valid_from_peer(const raft::Message& message, raft::NodeId from, raft::NodeId to) {
@@ -105,7 +106,36 @@ void RaftDriver::tick() {
   // A leader that drops proposals would block all writes to the cluster.
   if (disk_is_full_) step_down();
   tick_transfers();
+  record_stored_index();
   process_ready();
+}
+
+int RaftDriver::lag_ticks_max() const {
+  return kLagTicksMin + kSyncsPerWriteMax * election_timeout_.write_ticks();
+}
+
+// The commit index would not reveal that a majority has stalled, so this uses the fastest member.
+void RaftDriver::record_stored_index() {
+  if (node_->core().role() != raft::Role::kLeader) {
+    stored_indexes_.clear();
+    required_index_ = 0;
+    return;
+  }
+  raft::Index highest = 0;
+  for (const auto& [id, member] : node_->core().tracker().progress())
+    highest = std::max(highest, member.match());
+  stored_indexes_.push_back(highest);
+  for (; std::ssize(stored_indexes_) > lag_ticks_max(); stored_indexes_.pop_front())
+    required_index_ = stored_indexes_.front();
+}
+
+std::vector<raft::NodeId> RaftDriver::lagging_members() const {
+  std::vector<raft::NodeId> lagging;
+  if (node_->core().role() != raft::Role::kLeader) return lagging;
+  for (const auto& [id, member] : node_->core().tracker().progress()) {
+    if (member.match() < required_index_) lagging.push_back(id);
+  }
+  return lagging;
 }
 
 // A leader applies only what it has written, so its slow disk delays all orders. Earlier

@@ -154,6 +154,12 @@ class RaftDriver {
   // that its state includes everything that earlier leaders committed. Empty while it accepts no
   // entries.
   std::optional<raft::Term> leader_term() const;
+  // Returns how long a member may take to store an entry that another has stored: 3 s in the
+  // executor, and more if this member's own disk is slow.
+  int lag_ticks_max() const;
+  // Returns the members that have exceeded that time, which may include this one. Empty unless this
+  // member is the leader.
+  std::vector<raft::NodeId> lagging_members() const;
   // Returns true if this is the only member.
   bool is_single_node() const;
   // Returns true if the disk is too full to preallocate the log's reserve (one spare WAL segment).
@@ -190,6 +196,7 @@ class RaftDriver {
         election_timeout_(config.raft.election_ticks) {}
   absl::Status recover(Disk& disk, base::Random& random, std::vector<std::string>& notes);
   void step_down_if_followers_are_faster(WriteInFlight& write);
+  void record_stored_index();
   bool accepts_entries() const;
   bool is_below_election_floor(const raft::Message& message) const;
   // Processes Ready structs until the core has none left.
@@ -230,6 +237,9 @@ class RaftDriver {
   int ticks_since_write_ = 0;
   raft::HardState written_;  // last hard state written
   Wal::Counters counters_;
+  // The highest match index at each recent tick of this leader, and at the tick before those.
+  std::deque<raft::Index> stored_indexes_;
+  raft::Index required_index_ = 0;
 
   raft::Index applied_ = 0;
   raft::Term applied_term_ = 0;  // term of the last entry applied since startup

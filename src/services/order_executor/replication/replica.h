@@ -141,8 +141,9 @@ class Replica final : private StateMachine {
   // call (ReadIndex, Raft thesis §6.4). Fails with Unavailable if no leader is known or after 1 s,
   // and with ResourceExhausted if 10,000 reads are pending.
   void read(std::function<void(const absl::Status&)> done, base::SteadyMs now_ms);
-  // Changes the membership or transfers leadership. `done` runs when the change has been applied or
-  // the transfer has started. Returns true if a membership change was proposed.
+  // Changes the membership or transfers leadership. `done` runs when the change would survive a
+  // restart (docs/protocol.md G13) or the transfer has started. A leader that is to be removed
+  // transfers leadership and returns kNotLeader. Returns true if a membership change has begun.
   bool change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
                       base::SteadyMs now_ms);
   // Applies `edit` to the queue settings and replicates them. `done` receives the new settings, or
@@ -157,6 +158,15 @@ class Replica final : private StateMachine {
   bool has_pending_entries() const { return !waiting_.empty() || !membership_changes_.empty(); }
   // Returns true if a message from `peer` arrived in the last 500 ms.
   bool is_active(raft::NodeId peer, base::SteadyMs now_ms) const;
+  // Returns true if the leader finds that `member` does not store entries in time (rule G14).
+  bool is_lagging(raft::NodeId member) const;
+  // Returns true on a leader that cannot commit, because too many voters lag.
+  bool majority_is_lagging() const;
+  // Returns true while the configuration may have a change that is not reported as done yet.
+  bool is_changing_membership() const { return !membership_changes_.empty(); }
+  // Reports whether this process has the dependencies that a leader needs. A leader without them
+  // transfers leadership to a healthy voter that has had them for 8 s meanwhile (rule G15).
+  void set_can_execute(bool can_execute) { can_execute_ = can_execute; }
 
   void step(base::SteadyMs now_ms);
   // Returns the time at which step() must run next if no other event occurs.
@@ -250,6 +260,19 @@ class Replica final : private StateMachine {
     raft::EntryId entry_id;
     OnApplied done;
   };
+  // Waits for the entry of a change, and then for an empty entry after it.
+  struct MembershipChange {
+    raft::EntryId entry_id;
+    Done<AdminResult> done;
+    bool applied = false;
+  };
+  // Waits until a majority of the remaining voters has stored the empty entry `probe`.
+  struct Removal {
+    raft::NodeId member = raft::kNoNode;
+    raft::EntryId probe;
+    int ticks = 0;
+    Done<AdminResult> done;
+  };
   // Leader-only state. Recreated for each term, and within a term when the leader accepts entries
   // again after a failed leader transfer or a full disk.
   struct LeaderState {
@@ -297,6 +320,10 @@ class Replica final : private StateMachine {
   void complete_reads();
   void respond_with_known_order(const ids::OrderId& id, Done<Submitted> done,
                                 base::SteadyMs now_ms);
+  bool is_healthy(raft::NodeId member, base::SteadyMs now_ms) const;
+  void transfer_if_unable_to_execute(base::SteadyMs now_ms);
+  bool begin_change(const raft::ConfChange& change, Done<AdminResult> done);
+  void continue_removal(base::SteadyMs now_ms);
   void complete_membership_changes();
   void promote(base::SteadyMs now_ms);
   bool propose(const raft::ConfChange& change);
@@ -331,11 +358,17 @@ class Replica final : private StateMachine {
   uint64_t coordinators_;  // id of the last coordinator; differs from those of a replaced Replica
   uint64_t reads_started_ = 0;
   std::map<uint64_t, Read> reads_;
-  std::deque<Waiting> membership_changes_;
+  std::deque<MembershipChange> membership_changes_;
+  std::optional<Removal> removal_;
   raft::Index last_conf_change_index_ = 0;  // index of the last change that this leader proposed
   std::map<raft::NodeId, base::SteadyMs> last_received_ms_;
   std::map<raft::NodeId, Formats> formats_;
   std::set<raft::NodeId> repairing_peers_;
+  std::vector<raft::NodeId> reported_lagging_;  // by the leader
+  bool can_execute_ = true;
+  std::map<raft::NodeId, bool> peer_can_execute_;
+  // Since when each voter could have executed orders while this leader could not.
+  std::map<raft::NodeId, base::SteadyMs> successor_since_ms_;
   std::string outdated_;
   StateHashCheck hash_check_;
   base::SteadyMs hash_round_due_ms_ = 0;

@@ -20,7 +20,9 @@ PeerMetadata Replica::peer_metadata(base::SteadyMs now_ms) const {
                         .cluster_format = format(),
                         .cluster_version = state_machine_.format_version(),
                         .hash_round = hash_check_.round(),
-                        .repairing = driver_->log().lost_after().has_value()};
+                        .repairing = driver_->log().lost_after().has_value(),
+                        .can_execute = can_execute_,
+                        .lagging = driver_->lagging_members()};
   if (leading() && time_.synchronised()) metadata.time_ms = time_.now_ms(now_ms);
   if (!leader_state_) {
     std::erase_if(metadata.hash_round.hashes,
@@ -35,6 +37,8 @@ void Replica::receive_metadata(raft::NodeId from, const PeerMetadata& metadata,
   formats_[from] = {metadata.max_readable_format, metadata.max_writable_format};
   repairing_peers_.erase(from);
   if (metadata.repairing) repairing_peers_.insert(from);
+  peer_can_execute_[from] = metadata.can_execute;
+  if (from == driver_->node().core().lead()) reported_lagging_ = metadata.lagging;
   const absl::Status readable = check_format(metadata.cluster_format, metadata.cluster_version);
   if (!readable.ok()) outdated_ = base::str(readable.message());
   // A follower ignores the other hashes until the leader has its own. If it halted before sending

@@ -8,12 +8,6 @@
 #include "base/status.h"
 
 namespace bookstore::order_executor {
-namespace {
-
-// The longest idle wait, so that disk space is checked even without traffic.
-constexpr base::DurationMs kIdleMs = 2'000;
-
-}  // namespace
 
 Node::Node(Config config, std::unique_ptr<Disk> disk, Participants& participants,
            const base::Clock& clock)
@@ -131,6 +125,12 @@ void Node::projected(std::vector<RetiredOrder> orders) {
   task_queue_->post([this, orders = std::move(orders)] { replica().on_projected(orders); });
 }
 
+void Node::set_missing_dependency(std::string reason) {
+  // A report that does not fit is replaced by the next one.
+  task_queue_->try_post([this, reason = std::move(reason)] { missing_dependency_ = reason; },
+                        config_.queued_tasks_max);
+}
+
 Node::Status Node::status() const {
   const std::lock_guard lock(status_mutex_);
   return published_;
@@ -168,9 +168,8 @@ void Node::run_iteration() {
 }
 
 base::DurationMs Node::wait_ms() const {
-  base::SteadyMs until_ms =
-      std::min({clock_.steady_ms() + kIdleMs, replica().wake_at_ms(), member_->wake_at_ms()});
-  if (needs_ticks()) until_ms = std::min(until_ms, tick_due_ms_);
+  const base::SteadyMs until_ms =
+      std::min({tick_due_ms_, replica().wake_at_ms(), member_->wake_at_ms()});
   return std::max<base::DurationMs>(0, until_ms - clock_.steady_ms());
 }
 
@@ -319,10 +318,11 @@ void Node::configure(std::function<void(Configure&)> edit,
 void Node::tick() {
   refresh_cluster_view();
   const base::SteadyMs now_ms = clock_.steady_ms();
-  if (!needs_ticks() || now_ms < tick_due_ms_) return;
+  if (now_ms < tick_due_ms_) return;
   // Missed ticks are skipped. Otherwise a process that was paused would start an election before
   // reading the leader's queued heartbeats.
   tick_due_ms_ = std::max(tick_due_ms_ + config_.tick_ms, now_ms + config_.tick_ms / 2);
+  replica().set_can_execute(missing_dependency_.empty() && disk_full_.empty());
   replica().tick(now_ms);
   check_catch_up();
   if (drained_) replica().step_down(now_ms);
@@ -392,6 +392,7 @@ void Node::refresh_cluster_view() {
                              .snapshot = peer.state() == raft::ProgressState::kSnapshot,
                              .max_readable_format = replica().max_readable_format(id)});
   }
+  view->changing = replica().is_changing_membership();
   view->non_member = view->members.empty();
   cluster_ = view;
 }

@@ -84,6 +84,7 @@ class Node {
     raft::NodeId leader_id = raft::kNoNode;
     std::string leader_address;
     bool non_member = false;  // not added to a cluster yet
+    bool changing = false;    // see Replica::is_changing_membership()
   };
 
   // The node's status, published after each iteration of the event loop.
@@ -126,8 +127,10 @@ class Node {
     StateHashCheck::Round hash_round;
     std::vector<StateHashCheck::Mismatch> mismatches;
     uint64_t mismatches_found = 0;
-    std::string not_ready_reason;  // empty if a Submit would be accepted
-    // Empty if this member is a voter that knows a leader and has caught up with it, so that
+    std::string not_ready_reason;    // empty if a Submit would be accepted
+    bool majority_lagging = false;   // see Replica::majority_is_lagging()
+    std::string missing_dependency;  // why it could not execute orders as the leader, or empty
+    // Empty if this member is a voter that knows a leader and keeps up with it, so that
     // another member may be stopped.
     std::string not_voting_reason = "this member is starting";
     std::string warning;  // a non-fatal problem for the operator
@@ -196,6 +199,10 @@ class Node {
   // Reports that the terminal rows of these orders are durable in the database.
   void projected(std::vector<RetiredOrder> orders);
 
+  // Reports why this process could not execute orders, or "" if it could. Every member must run the
+  // same checks regardless of its role, or a shared outage would cause elections.
+  void set_missing_dependency(std::string reason);
+
   // Supplies the clock and free space of a database to a node that has no Config::database.
   void on_database(DatabaseReading reading);
 
@@ -246,9 +253,6 @@ class Node {
 
   // Ticks, peer messages and shutdown.
   bool is_single_node() const { return replica().driver().is_single_node(); }
-  // A single node needs no ticks once it is the leader. The last member of a shrunken cluster needs
-  // them to get elected.
-  bool needs_ticks() const { return !is_single_node() || !replica().leading(); }
   void tick();
   void drain();
   void check_drained();
@@ -270,6 +274,7 @@ class Node {
   std::string not_ready_reason(const Member::Status& standing) const;
   std::string not_voting_reason(const Member::Status& standing) const;
   std::string no_leader_reason() const;
+  std::string lag_reason() const;
   std::string warning() const;
 
   const Config config_;
@@ -293,6 +298,7 @@ class Node {
   base::SteadyMs disk_due_ms_ = 0;  // time of the next disk space check
   Disk::Space database_space_;      // last reported value
   std::string disk_full_;           // reason for rejecting new orders; empty if there is space
+  std::string missing_dependency_;
   uint64_t calls_failed_ = 0;
   base::DurationMs recovery_ms_ = 0;
   base::DurationMs log_write_ms_ = 0, apply_ms_ = 0;

@@ -106,7 +106,16 @@ std::string Node::not_ready_reason(const Member::Status& standing) const {
   if (core.tracker().config().learners.contains(core.id())) {
     return "this member is a learner and does not vote yet";
   }
-  return disk_full_;
+  if (!disk_full_.empty()) return disk_full_;
+  if (replica().majority_is_lagging())
+    return "nothing can be committed, because no majority of the voters stores new log entries";
+  return lag_reason();
+}
+
+std::string Node::lag_reason() const {
+  if (!replica().is_lagging(config_.replica.driver.raft.id)) return "";
+  return "this member is behind: it has not stored the log entries that others stored seconds ago; "
+         "if this persists, check its disk and its network";
 }
 
 // Unlike not_ready_reason(), ignores what a restart of another member cannot worsen, such as a
@@ -116,14 +125,15 @@ std::string Node::not_voting_reason(const Member::Status& standing) const {
   if (!replica().outdated().empty()) return replica().outdated();
   if (standing.state != Member::State::kActive)
     return absl::StrCat("this member is not active: ", standing.reason);
-  if (replica().is_leader()) return "";
+  if (replica().is_leader()) return lag_reason();
   const raft::Core& core = replica().driver().node().core();
   const auto& members = core.tracker().progress();
   if (members.find(core.id()) == members.end() ||
       core.tracker().config().learners.contains(core.id()))
     return "this member is not a voter";
   if (core.lead() == raft::kNoNode) return "this member knows no leader";
-  return caught_up_term_ == replica().term() ? "" : "this member is catching up with the leader";
+  return caught_up_term_ == replica().term() ? lag_reason()
+                                             : "this member is catching up with the leader";
 }
 
 std::string Node::no_leader_reason() const {
@@ -212,6 +222,8 @@ void Node::publish() {
   now.mismatches_found = replica().mismatches_found() + (member_->had_diverged() ? 1 : 0);
   now.not_ready_reason = not_ready_reason(now.standing);
   now.not_voting_reason = not_voting_reason(now.standing);
+  now.majority_lagging = replica().majority_is_lagging();
+  now.missing_dependency = missing_dependency_;
   now.warning = warning();
   if (config_.on_status) config_.on_status(now);
   std::optional<base::DurationMs> time_ahead_ms;

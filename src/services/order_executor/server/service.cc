@@ -405,6 +405,8 @@ wire::StatusReply write(const Node::Status& snapshot) {
   reply.set_snapshot_index(snapshot.snapshot_index);
   reply.set_version(base::str(process::version()));
   reply.set_warning(snapshot.warning);
+  reply.set_majority_lagging(snapshot.majority_lagging);
+  reply.set_missing_dependency(snapshot.missing_dependency);
   reply.set_sync_ms(snapshot.sync_ms);
   reply.set_slow_disk(snapshot.slow_disk);
   reply.set_format(snapshot.format);
@@ -418,6 +420,7 @@ wire::StatusReply write(const Node::Status& snapshot) {
   if (snapshot.cluster == nullptr) return reply;
   reply.set_leader_id(snapshot.cluster->leader_id);
   reply.set_leader_address(snapshot.cluster->leader_address);
+  reply.set_membership_changing(snapshot.cluster->changing);
   reply.set_non_member(snapshot.cluster->non_member);
   reply.set_cluster(snapshot.cluster->name);
   for (const Node::ClusterView::MemberView& view : snapshot.cluster->members) {

@@ -51,6 +51,13 @@ void StatusLog::update(const Node::Status& now) {
                    {{"offset_ms", to_string(now.database_offset_ms)},
                     {"skewed_ms", to_string(skewed.lasted_ms)}});
   }
+  if (const Change missing = track(missing_dependency_, !now.missing_dependency.empty(), now_ms);
+      missing.began) {
+    telemetry::log(Level::kWarning, "dependency_missing", {{"reason", now.missing_dependency}});
+  } else if (missing.ended) {
+    telemetry::log(Level::kInfo, "dependency_recovered",
+                   {{"down_ms", to_string(missing.lasted_ms)}});
+  }
   log_participant(inventory_paused_, "inventory", now.inventory_paused, now_ms);
   log_participant(payment_paused_, "payment", now.payment_paused, now_ms);
   log_queue(now, now_ms);

@@ -36,7 +36,7 @@ class StatusLog {
 
   const base::Clock& clock_;
   Episode leading_, disk_full_, inventory_paused_, payment_paused_, skewed_, fenced_off_;
-  Episode leaderless_;
+  Episode leaderless_, missing_dependency_;
   raft::NodeId followed_ = raft::kNoNode;
   Member::Status standing_;  // as last logged
   std::string closed_code_;  // as last logged

@@ -37,6 +37,8 @@ void write(const PeerMetadata& metadata, wire::DeliverRequest& request) {
   request.set_cluster_format(metadata.cluster_format);
   request.set_cluster_version(metadata.cluster_version);
   request.set_repairing(metadata.repairing);
+  request.set_can_execute(metadata.can_execute);
+  for (const raft::NodeId member : metadata.lagging) request.add_lagging(member);
   request.set_cluster_id(metadata.cluster_id);
   request.set_incarnation(metadata.incarnation);
   if (metadata.hash_round.index == 0) return;
@@ -55,6 +57,8 @@ PeerMetadata read_metadata(const wire::DeliverRequest& request) {
                         .cluster_format = request.cluster_format(),
                         .cluster_version = request.cluster_version(),
                         .repairing = request.repairing(),
+                        .can_execute = request.can_execute(),
+                        .lagging = {request.lagging().begin(), request.lagging().end()},
                         .cluster_id = request.cluster_id(),
                         .incarnation = request.incarnation()};
   metadata.hash_round.term = request.hash_round().term();

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "base/clock.h"
 #include "order_executor/replication/state_hash_check.h"
@@ -21,7 +22,9 @@ struct PeerMetadata {
   // The current hash round with the sender's own hash; a leader includes all members' hashes.
   StateHashCheck::Round hash_round;
 
-  bool repairing = false;  // the sender does not vote until its log has been repaired
+  bool repairing = false;    // the sender does not vote until its log has been repaired
+  bool can_execute = false;  // see Replica::set_can_execute()
+  std::vector<raft::NodeId> lagging = {};  // see RaftDriver::lagging_members()
 
   // The sender's identity; see PeerFilter.
   std::string cluster_id = {};

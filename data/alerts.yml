@@ -96,7 +96,7 @@ groups:
       # A member's closure counts only if an orchestrator confirms it; see closure_of().
       - alert: CheckoutClosedLogOlder
         expr: >-
-          max by (code) (bookstore_executor_checkout_closed{code=~"log_older"}) > 0
+          max by (code) (bookstore_executor_checkout_closed{code=~"log_older|behind"}) > 0
           and on () max(bookstore_checkout_closed) > 0
         for: 15s
         labels: {severity: page}

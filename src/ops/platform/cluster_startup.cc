@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "executor_client/client.h"
+#include "executor_client/cluster_report.h"
 
 namespace bookstore::platform {
 namespace {
@@ -30,8 +31,8 @@ const executor::StatusReply* newest_status(const std::vector<ObservedMember>& me
   return newest;
 }
 
-std::string closure_text(const executor::StatusReply& status) {
-  return absl::StrCat("checkout is closed (", status.closed_code(), "): ", status.closed_reason());
+std::string closure_text(const cluster_record::Closure& closure) {
+  return absl::StrCat("checkout is closed (", closure.code, "): ", closure.reason);
 }
 
 // Returns why the member cannot take part without an operator, or "".
@@ -74,20 +75,24 @@ bool can_elect_leader(const std::vector<ObservedMember>& members) {
 
 ClusterAssessment assess_without_leader(const std::vector<ObservedMember>& members) {
   ClusterAssessment result;
+  std::vector<executor_client::MemberStatus> statuses;
   for (size_t i = 0; i < members.size(); ++i) {
+    if (members[i].status) statuses.push_back({.status = *members[i].status});
     const std::string obstacle = member_obstacle(members[i], static_cast<int>(i + 1));
     if (!obstacle.empty()) result.problems.push_back(obstacle);
   }
-  const executor::StatusReply* const closed =
-      newest_status(members, [](const auto& status) { return !status.closed_code().empty(); });
-  result.problems.push_back(closed != nullptr
-                                ? closure_text(*closed)
-                                : "checkout is closed: the executor cluster has no leader");
-  if (closed != nullptr) result.closed_code = closed->closed_code();
+  const cluster_record::Closure closure = executor_client::closure_of(statuses);
+  result.problems.push_back(closure.code.empty()
+                                ? "checkout is closed: the executor cluster has no leader"
+                                : closure_text(closure));
+  result.closed_code = closure.code;
   if (can_elect_leader(members)) return result;
   const bool exits = std::ranges::any_of(
       members, [](const ObservedMember& member) { return !member.start_failure.empty(); });
-  result.state = exits && closed == nullptr ? ClusterState::kFailed : ClusterState::kClosed;
+  // The recovery commands need a running platform.
+  const bool needs_recovery = std::ranges::any_of(
+      statuses, [](const auto& member) { return !member.status->closed_code().empty(); });
+  result.state = exits && !needs_recovery ? ClusterState::kFailed : ClusterState::kClosed;
   return result;
 }
 
@@ -162,7 +167,8 @@ ClusterAssessment assess_cluster(const std::vector<ObservedMember>& members, int
     result.problems.push_back(std::move(problem));
     if (result.state != ClusterState::kPending) result.state = state;
   }
-  if (closed) result.problems.push_back(closure_text(*leader));
+  if (closed)
+    result.problems.push_back(closure_text({leader->closed_code(), leader->closed_reason()}));
   if (closed || leader->disk_full()) result.state = ClusterState::kClosed;
   if (result.state != ClusterState::kFormed) return result;
   if (leader->membership_changing()) {

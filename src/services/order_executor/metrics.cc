@@ -82,8 +82,8 @@ void add_standing(telemetry::Registry& registry, const Node& node) {
                             return node.status().standing.state == state ? 1.0 : 0.0;
                           });
   }
-  for (const char* code : {kLogOlder, kDatabaseOlder, kLogMissing, kClusterMismatch, kProviderAhead,
-                           kRestored, kReconciling, kDrill}) {
+  for (const char* code : {kLogOlder, kBehind, kDatabaseOlder, kLogMissing, kClusterMismatch,
+                           kProviderAhead, kRestored, kReconciling, kDrill}) {
     registry.export_gauge(
         "bookstore_executor_checkout_closed",
         "1 if this member closes checkout; decisive if it is the leader or there is no leader.",

@@ -37,6 +37,8 @@ struct ClosureText {
 constexpr ClosureText kClosureTexts[] = {
     {kLogOlder, "the Raft log is older than the database",
      "start the members that have the current log; if there are none, run './bookstore reconcile'"},
+    {kBehind, "this member is behind",
+     "it executes nothing, and catches up once it reaches a leader"},
     {kDatabaseOlder, "the database is older than the Raft log",
      "check that it is the intended database, then run './bookstore reconcile'"},
     {kLogMissing, "the database records a cluster, but this member does not have its log",

@@ -43,6 +43,9 @@ struct Closure {
 
 // Codes that a member derives by comparing its log with the database.
 inline constexpr char kLogOlder[] = "log_older";
+// A member without a leader lacks entries. It may only be cut off, so this closes checkout, as
+// kLogOlder, only if a majority reports it.
+inline constexpr char kBehind[] = "behind";
 inline constexpr char kDatabaseOlder[] = "database_older";
 inline constexpr char kLogMissing[] = "log_missing";            // the member has no log
 inline constexpr char kClusterMismatch[] = "cluster_mismatch";  // the log is another shop's

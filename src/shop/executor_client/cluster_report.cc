@@ -5,6 +5,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "json/encode.h"
 
@@ -64,6 +65,35 @@ Voters count_voters(const std::vector<MemberStatus>& members) {
     if (found->status->closed_code().empty()) voters.has_candidate = true;
   }
   return voters;
+}
+
+// A member of an earlier version reports kLogOlder in place of kBehind.
+bool is_behind(const executor::StatusReply& follower) {
+  return follower.closed_code() == cluster_record::kBehind ||
+         follower.closed_code() == cluster_record::kLogOlder;
+}
+
+// The database records only committed entries, which a majority must have stored. Returns a closure
+// if a majority lacks them, and one of these members has a log that shows it.
+cluster_record::Closure closure_by_majority(const std::vector<MemberStatus>& members,
+                                            size_t quorum) {
+  const executor::StatusReply* const view = best_informed(members);
+  std::map<uint64_t, uint64_t> last_indexes;
+  bool any_behind = false;
+  for (const MemberStatus& member : members) {
+    if (!member.status.ok()) continue;
+    const executor::StatusReply& status = *member.status;
+    const executor::Member* const listed = find_member(view, status.member());
+    if (listed == nullptr || listed->role() != executor::MEMBER_ROLE_VOTER) continue;
+    if (!is_behind(status) && status.closed_code() != cluster_record::kLogMissing) continue;
+    any_behind = any_behind || is_behind(status);
+    last_indexes[status.member()] = status.last_index();
+  }
+  if (!any_behind || last_indexes.size() < quorum) return {};
+  return cluster_record::make_closure(
+      cluster_record::kLogOlder,
+      "a majority is behind: member " +
+          absl::StrJoin(last_indexes, ", member ", absl::PairFormatter(" at entry ")));
 }
 
 bool have_different_ids(const executor::StatusReply& a, const executor::StatusReply& b) {
@@ -190,7 +220,7 @@ std::string no_leader_issue(const ClusterReport& report, const Voters& voters) {
   constexpr char kEffect[] = "new orders are rejected, accepted orders wait";
   if (std::ranges::all_of(report.members, is_unreachable))
     return absl::StrCat("no order executor member responds: ", kEffect);
-  if (voters.available > 0 && !voters.has_candidate) {
+  if (voters.available > 0 && !voters.has_candidate && !report.closure.code.empty()) {
     return absl::StrCat("no leader: ", voters.available, " of ", voters.total,
                         " members respond, but none has a log that matches the database");
   }
@@ -294,9 +324,11 @@ cluster_record::Closure closure_of(const std::vector<MemberStatus>& members) {
     return {leader->closed_code(), leader->closed_reason()};
   const Voters voters = count_voters(members);
   if (voters.has_candidate && voters.available >= voters.quorum()) return {};
+  if (auto older = closure_by_majority(members, voters.quorum()); !older.code.empty()) return older;
   const executor::StatusReply* closed = nullptr;
   for (const MemberStatus& member : members) {
-    if (!member.status.ok() || member.status->closed_code().empty()) continue;
+    if (!member.status.ok() || member.status->closed_code().empty() || is_behind(*member.status))
+      continue;
     // Only a member that has a log can report which side is older.
     if (closed == nullptr || (member.status->has_log() && !closed->has_log()))
       closed = &*member.status;

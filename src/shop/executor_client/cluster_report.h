@@ -39,7 +39,8 @@ struct ClusterReport {
 };
 
 // Returns why checkout is closed, or an empty closure. The leader decides. Without a leader, any
-// member's closure counts, unless the members can elect a leader without a closure.
+// member's closure counts, unless the members can elect a leader without a closure. Members that
+// are behind count only as a majority.
 cluster_record::Closure closure_of(const std::vector<MemberStatus>& members);
 
 // Returns a message if two members are leaders in the same term or of different clusters, or else

@@ -165,10 +165,28 @@ TEST_F(ThreeMemberReport, FollowerThatCannotReachLeaderIsReported) {
 
 TEST_F(ThreeMemberReport, OlderLogClosesCheckoutOnlyIfNoOtherMemberCanBeElected) {
   members_[0].status = absl::UnavailableError("connection refused");
-  member(2).set_closed_code(cluster_record::kLogOlder);
+  member(2).set_closed_code(cluster_record::kBehind);
   EXPECT_EQ(closure_of(members_).code, "");
-  member(3).set_closed_code(cluster_record::kLogOlder);
+  member(3).set_closed_code(cluster_record::kBehind);
   EXPECT_EQ(closure_of(members_).code, cluster_record::kLogOlder);
+}
+
+TEST_F(ThreeMemberReport, MinorityThatIsBehindDoesNotCloseCheckout) {
+  members_[0].status = members_[1].status = absl::UnavailableError("connection refused");
+  for (const char* code : {cluster_record::kBehind, cluster_record::kLogOlder}) {
+    member(3).set_closed_code(code);
+    EXPECT_EQ(closure_of(members_).code, "");
+    EXPECT_THAT(issues().front(), StartsWith("no leader: 1 of 3 members respond and can vote"));
+  }
+}
+
+TEST_F(ThreeMemberReport, ParticipantIsBlamedOnlyIfNoMemberReachesIt) {
+  member(1).set_inventory_paused(true);
+  member(1).set_missing_dependency("no inventory");
+  EXPECT_THAT(issues(), ElementsAre(StartsWith("member 1 (a:1) cannot execute orders")));
+  member(2).set_missing_dependency("no inventory");
+  member(3).set_missing_dependency("no inventory");
+  EXPECT_THAT(issues(), ElementsAre(StartsWith("inventory is not responding")));
 }
 
 TEST_F(ThreeMemberReport, ElectionOnASlowDiskNamesTheDiskInsteadOfTheNetwork) {

@@ -249,7 +249,7 @@ cluster_record::Closure Member::closure(base::SteadyMs now_ms) const {
   const bool is_current = last.term >= election_floor_.term && last.index >= election_floor_.index;
   if (standing_ == Standing::kActive && is_current && !is_repairing()) return {};
   return make_closure(
-      cluster_record::kLogOlder,
+      cluster_record::kBehind,
       is_current ? absl::StrCat("member ", id(), " may have lost entries")
                  : absl::StrCat("the log of member ", id(), " ends at entry ", last.index,
                                 ", and the database records entry ", election_floor_.index));

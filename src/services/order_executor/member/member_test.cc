@@ -446,7 +446,7 @@ TEST(Member, OldCopiesOfAllDirectoriesElectNoLeaderUntilANewClusterBegins) {
   cluster.run_for(2'000);
   for (auto& [address, image] : images) cluster.restart_with(address, std::move(image));
   for (auto& [address, host] : cluster.hosts)
-    EXPECT_TRUE(cluster.closes(address, cluster_record::kLogOlder));
+    EXPECT_TRUE(cluster.closes(address, cluster_record::kBehind));
   cluster.participants_are_up = true;
   cluster.database.begin_new_cluster({}, 0, cluster.random);
   EXPECT_TRUE(cluster.becomes_healthy());

@@ -89,7 +89,7 @@ std::string Node::not_ready_reason(const Member::Status& standing) const {
   if (!replica().outdated().empty()) return replica().outdated();
   const bool is_active = standing.state == Member::State::kActive;
   const raft::Core& core = replica().driver().node().core();
-  if (is_active && standing.closure.code == cluster_record::kLogOlder &&
+  if (is_active && standing.closure.code == cluster_record::kBehind &&
       !core.tracker().config().is_member(core.id()))
     return "this member is not in the cluster: stop it, or add it with './bookstore cluster add'";
   if (is_active && !standing.closure.code.empty()) return standing.closure.reason;

@@ -158,6 +158,7 @@ absl::Status Platform::start() {
                                 : prepare_trial_mode(endpoints_.database, console_, clock_));
   BOOKSTORE_RETURN_IF_ERROR(start_backup());
   BOOKSTORE_RETURN_IF_ERROR(start_services());
+  start_watchdog();
   BOOKSTORE_RETURN_IF_ERROR(update_config(state_, options_.changes));
   if (backup_) wait_for_backup();
   return wait_for_vectors();
@@ -445,6 +446,22 @@ absl::Status Platform::start_services() {
   return absl::OkStatus();
 }
 
+// PostgreSQL is not watched: it hangs mostly because of its disk, and a kill adds a crash recovery.
+void Platform::start_watchdog() {
+  std::map<std::string, uint16_t> ports;
+  for (const auto& group : service_groups(endpoints_)) {
+    for (const ServiceInstance& service : group)
+      ports[service.name] = readiness_port(service, endpoints_);
+  }
+  const auto has_injected_fault = [this](const std::string& name) {
+    return fault_injector_ &&
+           std::ranges::any_of(fault_injector_->processes(), [&](const auto& process) {
+             return process.service.name == name && process.fault.has_value();
+           });
+  };
+  watchdog_.emplace(*supervisor_, ports, has_injected_fault, clock_);
+}
+
 // Routes a gRPC service through the fault proxy, or gives an orchestrator the address of the fault
 // injection server.
 absl::Status Platform::enable_fault_injection(const ServiceInstance& service,
@@ -672,6 +689,7 @@ void Platform::note(std::string_view message) {
 
 void Platform::stop() {
   if (supervisor_ == nullptr) return;
+  watchdog_.reset();
   fault_injector_.reset();  // resumes frozen processes, so that they can handle the stop signal
   for (; !started_.empty(); started_.pop_back()) {
     if (backup_ && started_.size() == 1) stop_backup();

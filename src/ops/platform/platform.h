@@ -26,6 +26,7 @@
 #include "platform/supervisor/log_collector.h"
 #include "platform/supervisor/signals.h"
 #include "platform/supervisor/supervisor.h"
+#include "platform/supervisor/watchdog.h"
 #include "terminal/console.h"
 
 namespace bookstore::platform {
@@ -84,6 +85,7 @@ class Platform {
   absl::Status wait_until_ready(const ServiceInstance& service);
   absl::Status wait_for_vectors();
   void start_status_writer();
+  void start_watchdog();
   void print_addresses();
   void print_outcome();
   std::vector<std::string> startup_problems() const;
@@ -114,6 +116,7 @@ class Platform {
   std::unique_ptr<FaultProxy> fault_proxy_;
   std::unique_ptr<FaultInjector> fault_injector_;
   std::string fault_server_address_;
+  std::optional<Watchdog> watchdog_;
   std::vector<std::vector<std::string>> started_;  // service groups, in start order
   std::atomic<bool> status_changed_ = false;
   base::WallMs seen_heartbeat_ms_ = 0;  // Only `status_writer_` uses it.

@@ -11,8 +11,7 @@
 namespace bookstore::cli {
 
 // Hint appended to a message about an unresponsive process.
-inline constexpr char kHungProcessHint[] =
-    "find the pid with './bookstore status' and kill -9 it to force a restart";
+inline constexpr char kHungProcessHint[] = "the supervisor restarts a service that hangs for 60 s";
 
 // The code of a /readyz warning that is expected on a private network. `status` shows it, but it
 // does not make the platform unhealthy.

@@ -110,6 +110,16 @@ bool Supervisor::signal(const std::string& name, int signal) {
   return true;
 }
 
+bool Supervisor::kill_hanging(const std::string& name, pid_t pid, const std::string& reason) {
+  const std::lock_guard lock(mutex_);
+  Service& service = services_.at(name);
+  if (!service.child.has_value() || service.child->pid != pid) return false;
+  service.kill_reason = "killed because it was hanging: " + reason;
+  note(service, service.kill_reason);
+  kill(pid, SIGKILL);
+  return true;
+}
+
 void Supervisor::stop(const std::vector<std::string>& names) {
   std::unique_lock lock(mutex_);
   for (const std::string& name : names) request_stop(services_.at(name));
@@ -257,7 +267,9 @@ void Supervisor::reap(Service& service) {
   ++service.unexpected_exits;
   service.last_exit = describe_exit(wait_status);
   // SIGKILL comes from outside, so no log line explains it.
-  service.last_error = WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGKILL ? "" : error;
+  service.last_error = WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGKILL
+                           ? std::exchange(service.kill_reason, "")
+                           : error;
   schedule_restart(service, clock_.steady_ms() - service.started_at_ms);
 }
 

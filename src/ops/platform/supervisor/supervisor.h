@@ -91,6 +91,9 @@ class Supervisor {
             base::Deadline deadline) const;
   // Sends `signal` to the process and its descendants. Returns false if it is not running.
   bool signal(const std::string& name, int signal);
+  // Kills the service, which is then restarted, and records `reason` as the cause. Returns false
+  // if `pid` is no longer its process.
+  bool kill_hanging(const std::string& name, pid_t pid, const std::string& reason);
   // Sends each service its stop signal and blocks until all have exited. Escalates to
   // `escalation_signal` after the grace period, and to SIGKILL 5 s later.
   void stop(const std::vector<std::string>& names);
@@ -108,6 +111,7 @@ class Supervisor {
     int escalations = 0;
     int unexpected_exits = 0;
     std::string last_exit, last_error;
+    std::string kill_reason;  // from kill_hanging() until the exit
     base::WallMs since_ms = 0;
   };
 

@@ -144,6 +144,7 @@ class Runner::Impl {
   // Runs `pending`, then reuses the thread for the checkouts that are admitted in its place.
   void serve(PendingCheckout pending) {
     for (;;) {
+      base::WorkerPool::set_task_timeout(context_.config.request_ms);
       std::vector<PendingCheckout> next = leave(run_in_slot(pending));
       if (next.empty()) return;
       pending = take_last(next);

@@ -208,8 +208,9 @@ std::vector<std::string> status_problems(const std::vector<Row>& rows,
     if (row.view.state != platform::ServiceState::kRunning)
       problems.push_back(name + " is not running");
     else if (row.hanging)
-      problems.push_back(absl::StrCat(name, " is hanging: process ", row.view.pid,
-                                      " does not respond; ", kHungProcessHint));
+      problems.push_back(absl::StrCat(
+          name, " is hanging: process ", row.view.pid, " does not respond; ",
+          name == "postgres" ? "see docs/runbook/hanging-process.md" : kHungProcessHint));
     else if (!row.ready && !row.closed)
       problems.push_back(name + " is not ready: " + row.not_ready_reason);
     else if (!row.degraded.empty())

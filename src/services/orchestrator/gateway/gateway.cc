@@ -26,6 +26,8 @@ struct ServedRoute {
   Gateway::Config config;
 };
 
+constexpr base::DurationMs kHandlerTimeoutMaxMs = 30'000;  // No route has a longer deadline.
+
 failure_policy::TrafficClass traffic_class_of(api::Dispatch dispatch) {
   if (dispatch == api::Dispatch::kAdmin) return failure_policy::TrafficClass::kBackground;
   if (dispatch == api::Dispatch::kPurchase) return failure_policy::TrafficClass::kCheckout;
@@ -78,6 +80,7 @@ class GatewayCall final : public api::Call {
   bool submit(std::function<void(Call&)> task) override {
     return try_submit([call = shared_from_this(), task = std::move(task)] {
       const telemetry::TraceScope trace(call->request().traceparent);
+      base::WorkerPool::set_task_timeout(kHandlerTimeoutMaxMs);
       task(*call);
     });
   }

@@ -1,6 +1,6 @@
 # Deterministic simulator: the production Raft core and log on a simulated clock, network and disk.
 set(sim_sources durable_model.cc environment.cc faults.cc invariant_checker.cc node_lifecycle.cc state_machines.cc recovery.cc
-    runner.cc shop.cc shop_calls.cc shop_damage.cc shop_database.cc shop_disks.cc shop_network.cc
+    runner.cc shop.cc shop_calls.cc shop_damage.cc shop_database.cc shop_disks.cc shop_membership.cc shop_network.cc
     shop_invariants.cc shop_clients.cc simulation.cc trace.cc dispatch_checker.cc)
 add_library(raft_sim STATIC ${sim_sources})
 target_include_directories(raft_sim PUBLIC "${CMAKE_SOURCE_DIR}")

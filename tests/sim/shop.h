@@ -226,6 +226,10 @@ class ShopSimulation {
   void check_liveness_on_slow_disks();
   void expect_progress(const char* condition, uint64_t timeout_us, uint64_t new_terms_max);
 
+  // shop_membership.cc
+  void check_restarts_after_removals();
+  void request_removal(Node& leader, Node& removed);
+
   // shop_network.cc
   // Runs `action` at `to` after a network delay, unless the message is lost.
   void transmit(const Node& from, Node& to, std::function<void()> action);

@@ -157,7 +157,7 @@ void ShopSimulation::watch_checkout() {
     if (!needs_operator_ && !may_fork_) report_violation("checkout closed: " + closure.reason);
     return fence_cluster(closure.reason);
   }
-  // During a slow election, a lagging member reports that its log is older than the database.
+  // During a slow election, a lagging member reports that it is behind.
   if (checking_liveness_) return;
   closed_since_us_ = closed && !has_leader ? std::min(closed_since_us_, now_us_) : UINT64_MAX;
   if (closed_since_us_ == UINT64_MAX || now_us_ < closed_since_us_ + kOperatorDelayUs) return;

@@ -60,9 +60,29 @@ class ReplicaClusterTest : public testing::Test {
     Replica::Work work = replica.take_work();
     for (auto& call : work.calls) calls_.push_back(std::move(call));
     for (RaftDriver::PeerMessage& peer_message : work.messages) {
-      if (!partitioned_.contains(peer_message.to))
-        replicas_.at(peer_message.to)->receive(id, peer_message.content, now_ms_);
+      if (partitioned_.contains(peer_message.to)) continue;
+      replicas_.at(peer_message.to)->receive_metadata(id, replica.peer_metadata(now_ms_), now_ms_);
+      replicas_.at(peer_message.to)->receive(id, peer_message.content, now_ms_);
     }
+  }
+
+  void run_seconds(int seconds) {
+    for (; seconds > 0; --seconds)
+      run_until([this, end_ms = now_ms_ + 1'000] { return now_ms_ >= end_ms; });
+  }
+
+  raft::NodeId leader_id() { return leader()->driver().node().core().id(); }
+  raft::NodeId follower(raft::NodeId number) { return (leader_id() + number - 1) % 3 + 1; }
+
+  // Returns "done", "not_leader" or the code of the rejection.
+  std::string remove(raft::NodeId id) {
+    using Outcome = Replica::AdminResult::Outcome;
+    std::optional<Replica::AdminResult> result;
+    leader()->change_cluster(
+        ClusterChange::kRemove, id, [&](const auto& reply) { result = reply.value(); }, now_ms_);
+    run_until([&] { return result.has_value(); });
+    if (result.value().outcome == Outcome::kRejected) return result->rejection.code;
+    return result->outcome == Outcome::kDone ? "done" : "not_leader";
   }
 
   void submit_order(
@@ -179,6 +199,53 @@ TEST_F(ReplicaClusterTest, SubmitAppliedAfterOrderExpiredReturnsUnavailable) {
   stalled_.clear();
   run_until([&] { return outcome.has_value(); });
   EXPECT_TRUE(absl::IsUnavailable(*outcome)) << *outcome;
+}
+
+TEST_F(ReplicaClusterTest, IdleClusterRemovesTheStalledMemberButNoOther) {
+  stalled_ = {follower(1)};
+  EXPECT_EQ(remove(follower(2)), "no_majority");
+  EXPECT_EQ(remove(leader_id()), "no_majority");
+  EXPECT_EQ(remove(follower(1)), "done");
+}
+
+TEST_F(ReplicaClusterTest, LeaderIsRemovedByItsSuccessor) {
+  const raft::NodeId first = leader_id();
+  EXPECT_EQ(remove(first), "not_leader");
+  run_until([&] { return leader() != nullptr && leader_id() != first; });
+  EXPECT_EQ(remove(first), "done");
+}
+
+TEST_F(ReplicaClusterTest, StalledMembersLearnThatTheyLagUnlessAllAreStalled) {
+  stalled_ = {1, 2, 3};
+  submit_order("order-1");
+  for (const raft::NodeId recovering : {leader_id(), follower(1), follower(2), raft::kNoNode}) {
+    run_seconds(4);
+    for (const auto& [id, replica] : replicas_)
+      EXPECT_EQ(replica->is_lagging(id), stalled_.contains(id) && stalled_.size() < 3) << id;
+    EXPECT_EQ(leader()->majority_is_lagging(), stalled_.size() == 2);
+    stalled_.erase(recovering);
+  }
+}
+
+TEST_F(ReplicaClusterTest, LeaderThatCannotExecuteTransfersOnceToTheMemberThatCan) {
+  const uint64_t term = leader()->term();
+  const raft::NodeId able = follower(2);
+  for (const auto& [id, replica] : replicas_) replica->set_can_execute(id == able);
+  run_seconds(10);
+  EXPECT_EQ(leader_id(), able);
+  run_seconds(60);
+  EXPECT_EQ(leader()->term(), term + 1);
+}
+
+TEST_F(ReplicaClusterTest, SharedOutageCausesNoElectionEvenIfTheLeaderRecoversLast) {
+  const uint64_t term = leader()->term();
+  for (const auto& [id, replica] : replicas_) replica->set_can_execute(false);
+  run_seconds(60);
+  replicas_.at(follower(1))->set_can_execute(true);
+  run_seconds(6);
+  leader()->set_can_execute(true);
+  run_seconds(20);
+  EXPECT_EQ(leader()->term(), term);
 }
 
 }  // namespace

@@ -12,7 +12,9 @@ target_link_libraries(bookstore_chaos PRIVATE chaos)
 set_target_properties(bookstore_chaos PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
 add_library(chaos_slow_disk MODULE slow_disk.cc)
-set_target_properties(chaos_slow_disk PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
+add_library(chaos_process_faults MODULE process_faults.cc slow_disk.cc)
+target_link_libraries(chaos_process_faults PRIVATE ${CMAKE_DL_LIBS})
+set_target_properties(chaos_slow_disk chaos_process_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 add_dependencies(bookstore_chaos chaos_slow_disk)
 # Without this symbol, the slow-disk faults would pass without any effect.
 bookstore_command_test(NAME slow_disk_exports_fdatasync LABELS slice BUILDS chaos_slow_disk

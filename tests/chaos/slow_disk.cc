@@ -1,5 +1,6 @@
 // LD_PRELOAD library for slow disks. Delays every sync of an executor or of PostgreSQL by the
-// number of milliseconds in the file STATE/NAME.slow, while that exists.
+// number of milliseconds in the file STATE/NAME.slow, while that exists. Syncs stall for as long
+// as the number is negative.
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -17,8 +18,15 @@ int sync_after_delay(long system_call, int file) {
   // PostgreSQL runs in STATE/postgres/data.
   std::filesystem::path folder =
       data != nullptr ? data : std::filesystem::current_path(ignored).parent_path();
+  folder += ".slow";
+  const auto read_delay_ms = [&folder] {
+    int value = 0;
+    std::ifstream(folder) >> value;
+    return value;
+  };
   int delay_ms = 0;
-  std::ifstream(folder += ".slow") >> delay_ms;
+  while ((delay_ms = read_delay_ms()) < 0)
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
   std::this_thread::sleep_for(std::chrono::milliseconds(delay_ms));
   return static_cast<int>(syscall(system_call, file));
 }

@@ -1,0 +1,140 @@
+"""A shop with the default timeouts and one order per second survives processes that are alive but cannot work."""
+
+import contextlib
+import os
+import re
+import shutil
+import signal
+import time
+
+import pytest
+
+from support.failover_shop import SERVICES, FailoverShop, send_signal
+from support.paths import BIN
+from support.slow_shop import EXECUTORS, SlowShop, process_tree
+from support.waiting import wait_for
+
+MEMBER_FAULTS = ["frozen", "stuck Raft", "stuck gRPC", "stalled disk"]
+MEMBER_FAULTS += [f"without {dependency}" for dependency in ("postgres", "inventory", "payment", "peers")]
+INSTANCE_FAULTS = [(service, fault) for service in SERVICES for fault in ("frozen", "stuck gRPC")]
+INSTANCE_FAULTS += [(service, "without postgres") for service in SERVICES if service != "verification"]
+
+
+@pytest.fixture
+def shop(platform, monkeypatch, pytestconfig):
+    # The services' users may be unable to read the build folder.
+    monkeypatch.setenv("LD_PRELOAD", shutil.copy(BIN / "libchaos_process_faults.so", platform.state))
+    return FailoverShop(platform, pytestconfig.getoption("seed"))
+
+
+def check_sales_during_fault(shop, name, fault, diagnosis):
+    assert shop.order_every_second(3) == {"accepted": 3}
+    pids = shop.pids()
+    with shop.fault(name, fault):
+        assert shop.order_every_second(51, counted_from=20) == {"accepted": 31}
+        wait_for(lambda: shop.completed() >= shop.accepted, "all accepted orders")
+        assert re.search(diagnosis, "\n".join(shop.issues()), re.MULTILINE)
+        if fault != "frozen":
+            assert shop.probe(name, "/healthz") == (503 if fault.startswith("stuck") else 200)
+        assert shop.pids() == pids
+    shop.wait_until_healthy()
+    shop.check_all_orders_complete()
+
+
+@pytest.mark.parametrize("fault", MEMBER_FAULTS)
+@pytest.mark.parametrize("role", ["leader", "follower"])
+def test_faulty_member(shop, role, fault):
+    leader = shop.leader()
+    name = next(each for each in EXECUTORS if (each == leader) == (role == "leader"))
+    check_sales_during_fault(shop, name, fault, rf"^member {EXECUTORS.index(name) + 1} \(")
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root to read the environment of a service")
+@pytest.mark.parametrize(("service", "fault"), INSTANCE_FAULTS)
+def test_faulty_instance_with_a_spare(shop, service, fault):
+    with contextlib.ExitStack() as cleanup:
+        shop.start_spare(service, cleanup)
+        check_sales_during_fault(shop, service, fault, f"^{service} is ")
+
+
+@pytest.mark.parametrize("name", ["verification", "inventory", "payment", "orchestrator"])
+def test_only_instance_is_restarted(shop, name):
+    pids = shop.pids()
+    with shop.fault(name, "frozen"):
+        shop.order_every_second(45)
+        assert shop.pids() == pids
+        assert shop.order_every_second(30, counted_from=28) == {"accepted": 2}
+        wait_for(lambda: shop.completed() >= shop.accepted, "all accepted orders", seconds=5)
+    assert [each for each, pid in shop.pids().items() if pid != pids[each]] == [name]
+    assert "hanging_service_killed" in shop.platform.run("logs", "supervisor")
+    shop.check_all_orders_complete()
+
+
+@pytest.mark.parametrize("dependency", ["postgres", "inventory"])
+def test_shared_outage_of_five_minutes(shop, dependency):
+    pids, term = shop.pids(), shop.term()
+    with contextlib.ExitStack() as faults:
+        if dependency == "postgres":
+            faults.enter_context(shop.fault("postgres", "frozen"))
+        else:
+            for caller in ("orchestrator", *EXECUTORS):
+                faults.enter_context(shop.fault(caller, "without inventory"))
+        shop.order_every_second(300)
+        assert {shop.probe(name, "/healthz") for name in SERVICES + EXECUTORS} == {200}
+    returned_at = time.monotonic()
+    wait_for(lambda: shop.buy() == "accepted", "an accepted order", interval_seconds=1)
+    wait_for(lambda: shop.completed() > 0, "a completed order")
+    seconds, elections = time.monotonic() - returned_at, shop.term() - term
+    print(f"sales resumed after {seconds:.1f} s, with {elections:.0f} elections")
+    assert seconds <= 10 and elections <= 5 and shop.pids() == pids
+    shop.check_all_orders_complete()
+
+
+@pytest.mark.parametrize("service", ["verification", "payment"])
+def test_breaker_opens_and_admits_a_lone_checkout_after_the_recovery(shop, service):
+    with shop.fault(service, "frozen"):
+        assert "accepted" not in shop.order_every_second(35)
+        assert re.search(rf"{service}.*checkout.*open", shop.platform.run("breakers", check=False))
+    time.sleep(6)  # The promised time, without any call.
+    assert shop.buy() == "accepted"
+
+
+def test_suspension_of_the_whole_shop_restarts_nothing(shop):
+    pids, processes = shop.pids(), list(process_tree(shop.platform.json("status")["pid"]))
+    for pid in processes:
+        send_signal(pid, signal.SIGSTOP)
+    time.sleep(70)
+    os.kill(processes[0], signal.SIGCONT)
+    time.sleep(8)  # The supervisor resumes first, and its probes fail.
+    for pid in processes:
+        send_signal(pid, signal.SIGCONT)
+    shop.wait_until_healthy()
+    assert shop.pids() == pids
+
+
+def test_stalled_member_is_unready_and_only_it_can_be_removed(shop):
+    leader = shop.leader()
+    stalled, healthy = (name for name in EXECUTORS if name != leader)
+    with shop.fault(stalled, "stalled disk"):
+        assert "removed" not in shop.platform.run("cluster", "remove", EXECUTORS.index(healthy) + 1, check=False)
+        wait_for(lambda: shop.probe(stalled, "/readyz/local") == 503, "an unready member")
+        assert shop.probe(healthy, "/readyz/local") == 200
+        with shop.fault(healthy, "stalled disk"):
+            assert shop.order_every_second(14, counted_from=12) == {"no_leader": 2}
+        wait_for(lambda: shop.probe(healthy, "/readyz/local") == 200, "a ready member")
+        shop.platform.run("cluster", "remove", EXECUTORS.index(stalled) + 1)
+        assert shop.order_every_second(3) == {"accepted": 3}
+        wait_for(lambda: shop.completed() >= shop.accepted, "all accepted orders")
+
+
+def test_shop_opens_after_each_of_20_resizes(platform, pytestconfig):
+    shop = SlowShop(platform, pytestconfig.getoption("seed"))
+    size = 3
+    for _ in range(20):
+        size = shop.random.choice([other for other in (1, 3, 5) if other != size])
+        for options in (["--executors", size], []):
+            platform.run("down")
+            assert "ready in" in platform.up(*options)
+        assert len(platform.json("cluster", "status")["members"]) == size
+    # Only now, because an order's entries would make the commit index durable.
+    assert shop.buy() == "accepted"

@@ -108,7 +108,7 @@ absl::StatusOr<Client::Reply> Client::call(const Request& request, IntentCall ca
   for (int attempt = 1;; ++attempt) {
     if (!wait_for_token(call)) {
       count(request, "not_sent");
-      return absl::UnavailableError(
+      return absl::ResourceExhaustedError(
           "the rate limit for Stripe allows no request before the deadline");
     }
     auto reply = send(request, call.deadline, read_body);

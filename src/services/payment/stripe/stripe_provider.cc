@@ -22,6 +22,7 @@ constexpr int kReversalPagesMax = 10;  // Of one payment.
 constexpr std::string_view kRefundPageMarker = "refunds:";
 
 absl::Status unexpected(const Client::Reply& reply) {
+  if (reply.status == 429) return absl::ResourceExhaustedError("Stripe returned HTTP status 429");
   const bool is_missing = reply.status == 404 && reply.error;
   return {is_missing ? absl::StatusCode::kNotFound : absl::StatusCode::kUnavailable,
           absl::StrCat("Stripe returned HTTP status ", reply.status,

@@ -304,6 +304,13 @@ test('the fraud page shows why a promotion is refused and returns to the rules',
   await page.getByText('The rules score orders again.').waitFor();
 });
 
+test('the replicated log shows an uncommitted entry and the last known logs of unreachable members', async (t) => {
+  const page = await visitMocked(t, '/console/system', 'no quorum');
+  const logs = page.getByRole('region', { name: 'Replicated log' });
+  await logs.getByRole('row', { name: 'executor-2' }).getByRole('cell', { name: 'term 41, uncommitted' }).waitFor();
+  await logs.getByRole('rowheader', { name: /executor-3 unreachable, log as of/ }).waitFor();
+});
+
 test('the timeline is navigable by keyboard along hosts and messages', async (t) => {
   const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}`);
   await page.getByText('1 event of fraud is missing.').waitFor();

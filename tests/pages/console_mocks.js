@@ -19,6 +19,7 @@ const member = (id, leader, unreachable) => ({
   applied: 184223,
   behind: unreachable ? 3120 : 0,
   snapshot: 180000,
+  log: unreachable ? null : { first: 184220, terms: [40, 40, 41, 41], committed: leader ? 184223 : 184222 },
   version: '0.3.0',
   problem: unreachable ? 'no connection' : '',
 });

@@ -317,6 +317,16 @@ void add_leader(ClusterReport& report, const executor::StatusReply& leader, cons
                                        "were removed, or lower the executors' --bootstrap-expect"));
 }
 
+json::Value log_tail_json(const executor::StatusReply& status) {
+  if (!status.has_log_tail()) return json::Value(nullptr);
+  const executor::LogTail& tail = status.log_tail();
+  json::Array terms;
+  for (const uint64_t term : tail.terms()) terms.emplace_back(term);
+  return json::Object{{"first", tail.first_index()},
+                      {"terms", std::move(terms)},
+                      {"committed", tail.committed_index()}};
+}
+
 }  // namespace
 
 cluster_record::Closure closure_of(const std::vector<MemberStatus>& members) {
@@ -399,6 +409,7 @@ json::Object to_json(const ClusterReport& report) {
         {"applied", row.status.applied_index()},
         {"behind", row.lag_entries},
         {"snapshot", row.status.snapshot_index()},
+        {"log", log_tail_json(row.status)},
         {"version", row.status.version()},
         {"max_readable_format", row.status.max_readable_format()},
         {"state_index", row.status.state_index()},

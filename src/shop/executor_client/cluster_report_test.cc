@@ -47,6 +47,22 @@ TEST(ClusterReport, BreakerOverrideIsNotReportedAsUnresponsive) {
               ElementsAre(StartsWith("payment is paused but has not failed")));
 }
 
+TEST(ClusterReport, LogIsNullUnlessMemberReportsIt) {
+  const auto log_of = [](const absl::StatusOr<contracts::executor::StatusReply>& reply) {
+    const json::Object cluster = to_json(report_cluster({{"a:1", reply}}));
+    return json::write(cluster.at("members").as_array().at(0).at("log"));
+  };
+  EXPECT_EQ(log_of(absl::DeadlineExceededError("too late")), "null");
+  auto status = single_node_leader();
+  EXPECT_EQ(log_of(status), "null");
+  auto& tail = *status.mutable_log_tail();
+  tail.set_first_index(7);
+  tail.add_terms(2);
+  tail.add_terms(3);
+  tail.set_committed_index(7);
+  EXPECT_EQ(log_of(status), R"({"first":7,"terms":[2,3],"committed":7})");
+}
+
 TEST(ClusterReport, OrderCountsAreNullWithoutLeader) {
   const ClusterReport report = report_cluster({{"a:1", absl::DeadlineExceededError("too late")}});
   EXPECT_TRUE(to_json(report).at("orders").is_null());

@@ -6,6 +6,7 @@ import { duration, plural, time } from '../format';
 import { useFeed, type Feed } from './feed';
 import { summarizeHealth } from './health_summary';
 import { Leaders } from './leaders';
+import { RaftLogs } from './raft_logs';
 import { Rows } from './rows';
 import { HISTORY_MS, type State, type Update } from './state';
 import { Axis, HatchPattern, type TimeRange } from './time_chart';
@@ -186,6 +187,7 @@ export function ClusterPage() {
       <HealthBanner {...feed} />
       <main id="main" tabIndex={-1}>
         {feed.state.seconds.length > 0 && <Charts {...feed} />}
+        <RaftLogs state={feed.state} />
         <div className="columns">
           <RecentEvents state={feed.state} />
           <Leaders leader={feed.state.lastLeader?.name} />

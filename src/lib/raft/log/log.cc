@@ -107,6 +107,15 @@ std::optional<Term> Log::term(Index index) const {
   return use_unstable ? unstable_.term(index) : storage_.term(index);
 }
 
+LogTail Log::tail(uint64_t entries_max) const {
+  const Index end = last_index() + 1;
+  LogTail result{.first_index = end - std::min<uint64_t>(entries_max, end - first_index()),
+                 .committed = committed_};
+  for (Index index = result.first_index; index < end; ++index)
+    result.terms.push_back(term(index).value_or(0));
+  return result;
+}
+
 EntryId Log::committed_id() const {
   return {term(committed_).value_or(0), committed_};
 }

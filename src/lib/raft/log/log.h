@@ -60,6 +60,13 @@ class Unstable {
   Index in_progress_;
 };
 
+// The terms of a log's last entries, and its commit index, for display.
+struct LogTail {
+  Index first_index = 1;  // Of terms[0]. Without terms, the index of the next entry.
+  std::vector<Term> terms = {};
+  Index committed = 0;
+};
+
 // Log is Core's view of the Raft log: the durable prefix in Storage, the unstable (not yet durable)
 // suffix in memory, and the commit and applied indexes. It corresponds to raftLog in etcd-io/raft.
 // Not thread-safe.
@@ -84,6 +91,8 @@ class Log {
   // paper §5.4.1).
   bool is_up_to_date(EntryId candidate_last) const;
   SnapshotPtr snapshot() const;
+  // Describes the last `entries_max` entries, or all that are not compacted if they are fewer.
+  LogTail tail(uint64_t entries_max) const;
 
   Index committed() const { return committed_; }
   EntryId committed_id() const;

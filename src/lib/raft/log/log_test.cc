@@ -51,6 +51,15 @@ TEST_F(LogTest, ReadSpansStorageAndUnstableEntries) {
   EXPECT_EQ(log_->last_id(), (EntryId{2, 6}));
 }
 
+TEST_F(LogTest, TailIsBoundedAndIncludesUnstableEntries) {
+  log_->commit_to(4);
+  const LogTail tail = log_->tail(4);
+  EXPECT_EQ(tail.first_index, 3u);
+  EXPECT_THAT(tail.terms, ElementsAre(1, 1, 2, 2));
+  EXPECT_EQ(tail.committed, 4u);
+  EXPECT_THAT(log_->tail(100).terms, SizeIs(6));
+}
+
 TEST_F(LogTest, ReadRespectsSizeLimitButReturnsAtLeastOneEntry) {
   EXPECT_THAT(read(1, 7, 0), ElementsAre(1));
   EXPECT_THAT(read(5, 7, 1), ElementsAre(5));

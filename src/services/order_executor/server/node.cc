@@ -277,6 +277,7 @@ namespace {
 constexpr base::DurationMs kDrainTimeoutMs = 2'000;  // one election plus a margin
 constexpr base::DurationMs kSlowDiskDrainTimeoutMs = 5'000;
 constexpr base::DurationMs kClusterViewIntervalMs = 200;
+constexpr uint64_t kLogTailEntries = 32;
 constexpr base::DurationMs kCatchUpCheckIntervalMs = 250;
 // Peer messages are dropped beyond this queue length; Raft retransmits them.
 constexpr size_t kPeerTasksMax = 16'384;
@@ -394,6 +395,7 @@ void Node::refresh_cluster_view() {
   }
   view->changing = replica().is_changing_membership();
   view->non_member = view->members.empty();
+  view->log_tail = core.log().tail(kLogTailEntries);
   cluster_ = view;
 }
 

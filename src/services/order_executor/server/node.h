@@ -85,6 +85,7 @@ class Node {
     std::string leader_address;
     bool non_member = false;  // not added to a cluster yet
     bool changing = false;    // see Replica::is_changing_membership()
+    raft::LogTail log_tail;
   };
 
   // The node's status, published after each iteration of the event loop.

@@ -385,6 +385,12 @@ void write_standing(const Node::Status& snapshot, wire::StatusReply& reply) {
   for (const auto& mismatch : snapshot.mismatches) reply.add_diverged_members(mismatch.member);
 }
 
+void write_log_tail(const raft::LogTail& tail, wire::LogTail& out) {
+  out.set_first_index(tail.first_index);
+  for (const raft::Term term : tail.terms) out.add_terms(term);
+  out.set_committed_index(tail.committed);
+}
+
 wire::StatusReply write(const Node::Status& snapshot) {
   wire::StatusReply reply;
   write_standing(snapshot, reply);
@@ -418,6 +424,7 @@ wire::StatusReply write(const Node::Status& snapshot) {
     reply.set_state_hash(state->second);
   }
   if (snapshot.cluster == nullptr) return reply;
+  write_log_tail(snapshot.cluster->log_tail, *reply.mutable_log_tail());
   reply.set_leader_id(snapshot.cluster->leader_id);
   reply.set_leader_address(snapshot.cluster->leader_address);
   reply.set_membership_changing(snapshot.cluster->changing);

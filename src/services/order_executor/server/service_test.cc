@@ -204,6 +204,21 @@ TEST_F(ServiceTest, RepliesCarryReplicatedTime) {
   EXPECT_GE(status->time_ms(), got->time_ms());
 }
 
+TEST_F(ServiceTest, StatusReportsTermsOfLastEntries) {
+  const auto submitted = client_->call_and_wait(wire::kSubmit, request(), within(10'000));
+  ASSERT_OK(submitted);
+  const auto soon = within(30'000);
+  wire::LogTail tail;
+  while (tail.committed_index() < submitted->index()) {
+    const auto status = client_->call_and_wait(wire::kStatus, {}, soon);
+    ASSERT_OK(status);
+    tail = status->log_tail();
+  }
+  const int position = static_cast<int>(submitted->index() - tail.first_index());
+  ASSERT_LT(position, tail.terms_size());
+  EXPECT_EQ(tail.terms(position), 1u);
+}
+
 TEST_F(ServiceTest, StatusIncludesBreakersOnRequest) {
   using State = resilience::CircuitBreaker::State;
   const auto breaker_states = [&] {

@@ -114,7 +114,7 @@ def clocks(shop):
     hosts = [events[0]["host"], "verification", "fraud", "suggestions"]
     print(f"clock: [{', '.join(hosts)}]")
     for event in events:
-        if event["event"] in ("received", "billing checked", "scored", "send Tokenise", "send Seal reply"):
+        if event["event"] in ("received", "billing checked", "scored", "send Tokenise (payment)", "send Seal reply"):
             print(f"{[event['clock'].get(host, 0) for host in hosts]!s:16}{event['host']:16}{event['event']}")
     print("-- all checkers have cleared the order")
 

@@ -73,11 +73,12 @@ CleanupProtocol rebuild(const Model::Coordinator& coordinator, const State& stat
   CleanupProtocol order("c" + std::to_string(index), decoded(state.outcome_clock),
                         static_cast<size_t>(services),
                         decoded(coordinator.resumed ? coordinator.final_clock : std::string()));
-  for (int i = 0; i < services && !coordinator.resumed; ++i) order.send_seal();
+  for (int i = 0; i < services && !coordinator.resumed; ++i) order.send_seal("checker");
   for (int i = 0; i < services; ++i) {
     const auto target = static_cast<size_t>(i);
     if (coordinator.sealed[i] != 0) {
-      order.on_seal(target, static_cast<CleanupProtocol::Seal>(coordinator.sealed[i] - 1),
+      order.on_seal(target, "checker",
+                    static_cast<CleanupProtocol::Seal>(coordinator.sealed[i] - 1),
                     decoded(coordinator.sealed_clocks[i]));
     }
     if (coordinator.cleared[i] != 0) {

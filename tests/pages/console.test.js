@@ -326,6 +326,13 @@ test('the timeline is navigable by keyboard along hosts and messages', async (t)
   await selected.getByText('orchestrator-1: Init failed').waitFor();
 });
 
+test('the timeline explains its hosts and marks a failed call', async (t) => {
+  const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}`);
+  await page.getByText('What the columns stand for').click();
+  await page.getByText('scores the fraud risk').waitFor();
+  await page.locator('.event.failed').waitFor();
+});
+
 test('a selected event shows its service’s log and its counterpart in the previous attempt', async (t) => {
   const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}`);
   const details = page.getByLabel('Selected event');

@@ -238,8 +238,8 @@ export const EVENTS = [
   send({ 'orchestrator-1': 1, verification: 1 }, 'recv CheckCard', 'verification'),
   send({ 'orchestrator-1': 2, fraud: 1 }, 'recv Init', 'fraud'),
   send({ 'orchestrator-1': 1, verification: 2 }, 'send CheckCard reply', 'verification'),
-  send({ 'orchestrator-1': 3, verification: 2 }, 'recv CheckCard reply'),
-  send({ 'orchestrator-1': 4, verification: 2 }, 'Init failed'),
+  send({ 'orchestrator-1': 3, verification: 2 }, 'recv CheckCard reply (verification)'),
+  send({ 'orchestrator-1': 4, verification: 2 }, 'Init failed CANCELLED (fraud)'),
   send({ 'orchestrator-1': 5, verification: 2 }, 'in_review'),
 ];
 // An earlier attempt ended after its first call.
@@ -266,6 +266,7 @@ export async function mockTimeline(page) {
     route.fulfill({
       json: {
         order_id: TIMELINE_ID,
+        hosts: { 'orchestrator-1': 'receives and validates the order', fraud: 'scores the fraud risk' },
         checked_attempt: 2,
         complete: false,
         cleaned_up: true,

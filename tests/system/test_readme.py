@@ -20,7 +20,20 @@ def place_readme_order(platform):
     assert response.startswith("HTTP/1.1 202"), response
     location = re.search(r"^Location: (\S+)", response, re.MULTILINE)[1]
     request = urllib.request.Request(platform.url + location, headers={"Prefer": "wait=10"})
-    assert json.load(urllib.request.urlopen(request))["status"] == "completed"
+    order = json.load(urllib.request.urlopen(request))
+    assert order["status"] == "completed"
+    return order["id"]
+
+
+def check_timeline(platform, order_id):
+    """Checks that a paid order's timeline has its authorisation, the peer of each call and the meaning of each host."""
+    wait_for(lambda: platform.json("orders", "timeline", order_id)["complete"], "the timeline")
+    timeline = platform.json("orders", "timeline", order_id)
+    texts = [event["event"] for event in timeline["events"]]
+    steps = ["send Authorise (payment)", "authorised", "recv Authorise reply (payment)", "send Commit (inventory)"]
+    assert sorted(steps, key=texts.index) == steps
+    assert not [text for text in texts if re.fullmatch(r"send \w+|recv \w+ reply", text)]
+    assert all(timeline["hosts"][event["host"]] for event in timeline["events"])
 
 
 def check_metrics(platform):
@@ -38,7 +51,7 @@ def test_documented_commands_succeed_and_metrics_pass_promtool(platform, booksto
     summary = platform.up()
     assert summary.count("migrated") == 1 and "unix:" not in summary and "WARNING" not in summary
     assert re.search(r"^shop +http.*\nconsole +http.*\nsign in .*admin\.token$", summary, re.MULTILINE)
-    place_readme_order(platform)
+    check_timeline(platform, place_readme_order(platform))
     status = platform.run("status")
     assert "unix:" in status and "warning" not in status and " 0 B" not in status
     assert not re.search(
@@ -87,7 +100,9 @@ def test_experiments_of_the_tour_show_what_it_describes(platform):
     print(validation, clocks, breaker, election, queue, sep="\n")
 
     assert (
-        "422 billing_invalid" in validation and "Init failed CANCELLED" in validation and "CheckCard" not in validation
+        "422 billing_invalid" in validation
+        and "Init failed CANCELLED (fraud)" in validation
+        and "CheckCard" not in validation
     )
 
     clock = {event: json.loads(vector) for vector, event in re.findall(r"(\[.*\]) +\S+ +(.*)", clocks)}
@@ -96,8 +111,8 @@ def test_experiments_of_the_tour_show_what_it_describes(platform):
         return all(a <= b for a, b in zip(clock[first], clock[second]))
 
     assert not before("billing checked", "scored") and not before("scored", "billing checked")
-    assert before("billing checked", "send Tokenise") and before("scored", "send Tokenise")
-    assert before("send Tokenise", "send Seal reply")
+    assert before("billing checked", "send Tokenise (payment)") and before("scored", "send Tokenise (payment)")
+    assert before("send Tokenise (payment)", "send Seal reply")
 
     assert re.search(r"keywords only +breaker: open.*breaker: half_open.*breaker: closed\n$", breaker, re.DOTALL)
 

@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "causality/event_names.h"
+
 namespace bookstore::checkers {
 namespace {
 
@@ -27,7 +29,7 @@ struct Rule {
   bool same_host = false;
 };
 
-constexpr std::array<Rule, 11> kRules = {{
+constexpr std::array<Rule, 12> kRules = {{
     {"verification", "send Init reply", "verification", "recv CheckCard", true},
     {"suggestions", "send Init reply", "suggestions", "recv Suggest", true},
     {"verification", "billing checked", "verification", "recv CheckCard"},
@@ -37,6 +39,7 @@ constexpr std::array<Rule, 11> kRules = {{
     // applied; see is_exempt().
     {"fraud", "scored", "payment", "recv Tokenise"},
     {"fraud", "scored", "suggestions", "recv Suggest"},
+    {"orchestrator", "awaiting_payment", "payment", "recv Authorise"},
     {"executor", "decide COMMIT", "inventory", "recv Commit"},
     {"executor", "decide COMMIT", "payment", "recv Commit"},
     {"executor", "decide ABORT", "inventory", "recv Abort"},
@@ -138,7 +141,11 @@ class OrderValidator {
 }  // namespace
 
 std::vector<std::string> find_order_violations(const std::vector<causality::Event>& events) {
-  return OrderValidator(events).run();
+  // The rules ignore the peer, which the events of older versions lack.
+  std::vector<causality::Event> actions = events;
+  for (causality::Event& event : actions)
+    event.text.resize(causality::split_peer(event.text).action.size());
+  return OrderValidator(actions).run();
 }
 
 }  // namespace bookstore::checkers

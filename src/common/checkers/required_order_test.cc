@@ -89,6 +89,17 @@ TEST_F(RequiredOrder, DetectsCheckReplyAfterOutcome) {
                               "orchestrator-1: 'submitting' is not after 'recv Init reply'"});
 }
 
+TEST_F(RequiredOrder, DetectsAuthorisationWithoutOutcome) {
+  call(payment_, "Authorise");
+  EXPECT_EQ(violations(),
+            std::vector<std::string>{"payment: 'recv Authorise' is not after 'awaiting_payment'"});
+}
+
+TEST_F(RequiredOrder, RulesApplyToEventsThatNameTheirPeer) {
+  orchestrator_.send("send Submit (executor)");
+  EXPECT_EQ(violations().size(), 1u);
+}
+
 TEST_F(RequiredOrder, DetectsSubmitWithoutOutcome) {
   orchestrator_.send("send Submit");
   EXPECT_EQ(violations().size(), 1u);

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/backoff.h"
 #include "base/status.h"
+#include "causality/event_names.h"
 #include "rpc/call_context.h"
 #include "rpc/call_span.h"
 #include "rpc/hedged_call.h"
@@ -182,8 +183,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     // are stored with the order's history and matched by the CLI (" breaker_open": rejected by the
     // breaker).
     if (options_.order.recorder) {
-      options_.order.recorder->local(
-          absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " breaker_open"));
+      options_.order.recorder->local(event_text(
+          absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " breaker_open")));
     }
     after(0, [status = std::move(admitted)](Attempts& self) { self.finish(status); });
   }
@@ -238,7 +239,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     context->set_deadline(in_ms(options_.deadline.remaining_ms(client_->clock_)));
     if (!span_.traceparent().empty()) context->AddMetadata(kTraceKey, span_.traceparent());
     if (options_.order.recorder) {
-      const auto clock = options_.order.recorder->send("send " + name_);
+      const auto clock = options_.order.recorder->send(event_text("send " + name_));
       context->AddMetadata(kOrderKey,
                            encode_order({options_.order.order_id, options_.order.epoch, clock}));
     }
@@ -355,13 +356,16 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
       const auto clock = causality::VectorClock::decode(
           std::string_view(found->second.data(), found->second.size()));
       if (clock) {
-        options_.order.recorder->receive("recv " + name_ + " reply", *clock);
+        options_.order.recorder->receive(event_text("recv " + name_ + " reply"), *clock);
         return;
       }
     }
-    options_.order.recorder->local(absl::StrCat(
+    options_.order.recorder->local(event_text(absl::StrCat(
         name_, status.ok() ? " reply without clock"
-                           : absl::StrCat(" failed ", absl::StatusCodeToString(status.code()))));
+                           : absl::StrCat(" failed ", absl::StatusCodeToString(status.code())))));
+  }
+  std::string event_text(const std::string& action) const {
+    return causality::with_peer(action, instance_->name());
   }
 
   base::DurationMs backoff_ms() {

@@ -101,7 +101,7 @@ TEST_F(RpcTest, CallReturnsReplyAndExchangesClocks) {
   EXPECT_EQ(reply->card_brand(), "visa");
   // The client has two sends and two receives. The server has two of each plus the check event.
   EXPECT_EQ(recorder_->clock().to_json(), R"({"fraud":5, "orchestrator-1":4})");
-  EXPECT_EQ(recorder_->events().back().text, "recv CheckCard reply");
+  EXPECT_EQ(recorder_->events().back().text, "recv CheckCard reply (fraud)");
 }
 
 TEST_F(RpcTest, OnlySampledCallHasSpansAndTheyOmitTheErrorMessage) {
@@ -138,7 +138,7 @@ TEST_F(RpcTest, ServerRejectsCallForUninitialisedOrder) {
   const auto reply =
       client_->call_and_wait(verification::kCheckCard, {}, options_for_order("ord_1"));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kFailedPrecondition);
-  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed FAILED_PRECONDITION");
+  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed FAILED_PRECONDITION (fraud)");
 }
 
 TEST_F(RpcTest, ErrorDetailReachesClient) {
@@ -224,11 +224,11 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
   entered.wait();
   call->cancel();
   ended.get_future().wait();
-  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed CANCELLED");
+  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed CANCELLED (fraud)");
   CallOptions short_deadline = options_for_order("ord_1");
   short_deadline.deadline = base::Deadline::after(clock_, 50);
   EXPECT_FALSE(client_->call_and_wait(verification::kCheckCard, {}, short_deadline).ok());
-  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed DEADLINE_EXCEEDED");
+  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed DEADLINE_EXCEEDED (fraud)");
   // The server's history contains the reply that the client never received. The second call may not
   // have arrived at all.
   checkers::OrderRegistry::Sealed sealed;
@@ -256,7 +256,8 @@ TEST_F(RpcTest, IdempotentCallIsRetriedWithSendEventPerAttempt) {
   ASSERT_OK(client_->call_and_wait(verification::kCheckCard, {}, options));
   EXPECT_EQ(attempts, 3);
   int sends = 0;
-  for (const auto& event : recorder_->events()) sends += event.text == "send CheckCard" ? 1 : 0;
+  for (const auto& event : recorder_->events())
+    sends += event.text == "send CheckCard (fraud)" ? 1 : 0;
   EXPECT_EQ(sends, 3);
   EXPECT_EQ(client_->counters().retries, 2u);
 }

@@ -7,6 +7,7 @@
 #include "base/concurrency/worker_pool.h"
 #include "base/enum_names.h"
 #include "base/status.h"
+#include "causality/history.h"
 #include "contracts/methods.h"
 #include "crypto/secret.h"
 #include "participant/service.h"
@@ -116,7 +117,21 @@ wire::AuthoriseReply to_reply(const Authorisation& authorisation) {
   return reply;
 }
 
-absl::StatusOr<wire::AuthoriseReply> authorise(Authoriser& authoriser, const rpc::ServerCall& call,
+void add_authorise_events(const std::string& host, AuthorisationStatus status,
+                          rpc::ServerCall& call, wire::AuthoriseReply& reply) {
+  // In the order of AuthorisationStatus.
+  constexpr std::array kResults = {"pending", "action_required", "authorised", "declined",
+                                   "unavailable"};
+  static_assert(std::size(kResults) == base::enumerator_count<AuthorisationStatus>());
+  causality::History history(host);
+  history.receive("recv Authorise", call.incoming_clock());
+  history.local(kResults[static_cast<size_t>(status)]);
+  call.set_reply_clock(history.send("send Authorise reply"));
+  add_events(history.events(), reply);
+}
+
+absl::StatusOr<wire::AuthoriseReply> authorise(Authoriser& authoriser, const std::string& host,
+                                               rpc::ServerCall& call,
                                                const wire::AuthoriseRequest& request,
                                                base::Deadline deadline) {
   Authoriser::Options options{
@@ -128,7 +143,9 @@ absl::StatusOr<wire::AuthoriseReply> authorise(Authoriser& authoriser, const rpc
   BOOKSTORE_ASSIGN_OR_RETURN(
       const Authorisation authorisation,
       authoriser.authorise({request.order_id(), request.token(), amount}, options, deadline));
-  return to_reply(authorisation);
+  wire::AuthoriseReply reply = to_reply(authorisation);
+  add_authorise_events(host, authorisation.status, call, reply);
+  return reply;
 }
 
 void fill_amount(const contracts::common::Money& from, OrderCall& to) {
@@ -206,17 +223,19 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
         respond(vault_error(absl::ResourceExhaustedError("too many calls wait for the provider")));
       });
   server.handle_async(
-      wire::kAuthorise, [&authoriser, &clock, shopper = make_pool("authorise", limits.threads),
-                         background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
-                            const auto& call, const auto& request, const auto& respond) {
+      wire::kAuthorise,
+      [&authoriser, &vault, &clock, shopper = make_pool("authorise", limits.threads),
+       background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
+          const auto& call, const auto& request, const auto& respond) {
         const base::Deadline deadline = call->deadline();
         // A call that starts late would time out after some of its writes.
         const base::DurationMs needed_ms =
             std::max(kAuthoriseRemainingMinMs, deadline.remaining_ms(clock) * 3 / 4);
-        const auto task = [&authoriser, &clock, call, request, respond, deadline, needed_ms] {
+        const auto task = [&authoriser, &vault, &clock, call, request, respond, deadline,
+                           needed_ms] {
           if (deadline.remaining_ms(clock) < needed_ms) return respond(to_reply(Authorisation{}));
           base::WorkerPool::set_task_timeout(deadline.remaining_ms(clock));
-          respond(authorise(authoriser, *call, request, deadline));
+          respond(authorise(authoriser, vault.host(), *call, request, deadline));
         };
         if (!(request.background() ? background : shopper)->try_submit(task))
           respond(to_reply(Authorisation{}));

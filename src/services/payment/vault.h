@@ -67,6 +67,8 @@ class Vault {
   // the vault.
   Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host);
 
+  const std::string& host() const { return host_; }
+
   // Validates the card with the provider, then stores its token or the decline. Idempotent by order
   // id and epoch: a retry returns the stored result, even if the provider is unavailable, and
   // continues the stored vector clock. Returns INVALID_ARGUMENT if the order id is missing or a

@@ -8,7 +8,7 @@ import { Diagram, relationClass } from './diagram';
 import { counterpartOf } from './event_context';
 import { EventLog, FullLog, type Log } from './order_log';
 
-type History = Pick<Timeline, 'events' | 'missing'>;
+type History = Pick<Timeline, 'events' | 'missing' | 'hosts'>;
 
 export type Timeline = Schema<'Timeline'>;
 
@@ -68,6 +68,24 @@ function EventDetails({ selected, other, log }: { selected: Selection | null; ot
     </section>
   );
 }
+
+const HostLegend = ({ hosts }: { hosts: Record<string, string> }) => (
+  <details className="host-legend">
+    <summary>What the columns stand for</summary>
+    <p className="soft">
+      Each column is a host: one counter of the vector clock. Work that another process could take over has its own, so
+      one process can have several columns.
+    </p>
+    <dl>
+      {Object.entries(hosts).map(([host, meaning]) => (
+        <div key={host}>
+          <dt>{host}</dt>
+          <dd>{meaning}</dd>
+        </div>
+      ))}
+    </dl>
+  </details>
+);
 
 // Accessible alternative to the diagram. Events can also be selected here.
 const Table = ({
@@ -137,6 +155,7 @@ function AttemptDiagrams({ attempts, log }: { attempts: Attempt[]; log: Log }) {
                 {attempt.pending && 'Checker events have not been collected yet; reload in a minute.'}
               </span>
             </h2>
+            {attempt.hosts && <HostLegend hosts={attempt.hosts} />}
             <Diagram
               name={`Events of attempt ${attempt.number}`}
               id={`attempt-${attempt.number}`}

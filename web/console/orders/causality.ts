@@ -70,6 +70,9 @@ export function layout(events: Event[]): Layout {
   return { hosts, rows: 1 + Math.max(-1, ...placed.map((event) => event.row)), events: placed, messages };
 }
 
+// Returns an event's text without the peer that a caller's event names, as in "send Init (fraud)".
+export const actionOf = ({ event }: Event) => event.replace(/ \(\S+\)$/, '');
+
 const ownCount = (event: Event) => event.clock[event.host];
 const name = (host: string, number: number) => `${host} ${number}`;
 const clockSum = (event: Event) => Object.values(event.clock).reduce((sum, count) => sum + count, 0);

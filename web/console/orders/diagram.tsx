@@ -2,7 +2,7 @@
 // Selecting an event highlights its causal past and future and dims concurrent events.
 import { useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react';
 import { plural } from '../format';
-import { relation, type Layout, type PlacedEvent } from './causality';
+import { actionOf, relation, type Layout, type PlacedEvent } from './causality';
 
 const ROW = 20; // Row height. All sizes are in pixels.
 const LEFT = 10; // Margin for the first host's dots.
@@ -189,12 +189,13 @@ function placeLabel(event: PlacedEvent, events: PlacedEvent[], columns: number, 
 }
 
 function kindOf({ event }: PlacedEvent) {
-  if (event.endsWith(' failed')) return 'failed';
+  if (event.includes(' failed')) return 'failed';
   return /^(send|recv) /.test(event) ? 'message' : 'local';
 }
 
 // Only received requests and local events get a label. Arrows already show sends and replies.
-const labelOf = ({ event }: PlacedEvent) => (/^send |^recv .* reply$/.test(event) ? '' : event.replace('recv ', ''));
+const labelOf = (placed: PlacedEvent) =>
+  /^send |^recv .* reply$/.test(actionOf(placed)) ? '' : placed.event.replace('recv ', '');
 
 function truncate(text: string, widthPx: number): string {
   const chars = Math.floor(widthPx / CHAR_WIDTH);

@@ -1,7 +1,7 @@
 // Finds the context of a selected timeline event: the same step in another attempt, and the related
 // log lines. Has no side effects.
 import type { Schema } from '../../shared/schema';
-import type { PlacedEvent } from './causality';
+import { actionOf, type PlacedEvent } from './causality';
 
 export type LogLine = Schema<'LogLine'>;
 
@@ -13,7 +13,8 @@ export function serviceOf(host: string, services: string[]): string {
   return services.includes(process) ? process : process.replace(/-1$/, '');
 }
 
-const step = ({ host, event }: PlacedEvent) => `${host.replace(/[-.#].*/, '')} ${event}`;
+// Ignores the instance numbers of the host and the peer.
+const step = ({ host, event }: PlacedEvent) => `${host.replace(/[-.#].*/, '')} ${event.replace(/-\d+\)$/, ')')}`;
 
 // Returns the event in `others` with the same name, kind of host and occurrence number, or null.
 export function counterpartOf(event: PlacedEvent, own: PlacedEvent[], others: PlacedEvent[]): PlacedEvent | null {
@@ -24,7 +25,8 @@ export function counterpartOf(event: PlacedEvent, own: PlacedEvent[], others: Pl
 const field = (line: LogLine, name: string) => new RegExp(`(?:^| )${name}=(\\S+)`).exec(line.text)?.[1];
 
 // Returns true if the log line names the event or the same RPC method.
-export function isRelated(line: LogLine, { event }: PlacedEvent): boolean {
+export function isRelated(line: LogLine, placed: PlacedEvent): boolean {
+  const event = actionOf(placed);
   const call = event.replace(/^(send|recv) /, '').replace(/ (reply|failed).*$/, '');
   return line.event === event || field(line, 'method') === call;
 }

@@ -120,6 +120,8 @@ TEST_F(LogTest, LimitsBytesBeingApplied) {
 TEST_F(LogTest, RestoreReplacesAllEntries) {
   log_->restore(std::make_shared<Snapshot>(Snapshot{{5, 20}, {}, {}}));
   EXPECT_EQ(log_->first_index(), 21u);
+  EXPECT_EQ(log_->tail(4).first_index, 21u);
+  EXPECT_THAT(log_->tail(4).terms, SizeIs(0));
   EXPECT_EQ(log_->last_id(), (EntryId{5, 20}));
   EXPECT_FALSE(log_->has_next_committed(true));
   std::vector<Entry> out;

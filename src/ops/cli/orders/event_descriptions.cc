@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "causality/event_names.h"
 #include "cli/orders/order_text.h"
 
 namespace bookstore::cli {
@@ -76,6 +77,11 @@ constexpr auto kClockDescriptions = std::to_array<Description>({
     {"inventory voted_no", "reported insufficient stock"},
     {"inventory committed", "recorded the books as sold"},
     {"inventory aborted", "released the reserved books"},
+    {"payment authorised", "authorised the payment"},
+    {"payment declined", "reported that the card was declined"},
+    {"payment unavailable", "could not authorise the payment"},
+    {"payment action_required", "was still waiting for the shopper's authentication"},
+    {"payment pending", "had no result from the provider yet"},
     {"payment prepared", "authorised the payment"},
     {"payment voted_no", "could not authorise the payment"},
     {"payment committed", "captured the payment"},
@@ -171,16 +177,20 @@ std::string describe(const LogLine& line) {
 }
 
 bool is_failed_call(const ClockEvent& event) {
-  return event.text.find(" failed") != std::string::npos || event.text.ends_with(" breaker_open");
+  return event.text.find(" failed") != std::string::npos ||
+         causality::split_peer(event.text).action.ends_with(" breaker_open");
 }
 
 std::string describe(const ClockEvent& event) {
-  const std::string& text = event.text;
+  const auto [action, peer] = causality::split_peer(event.text);
+  const std::string text(action);
+  std::string on_peer;
+  if (!peer.empty()) on_peer.append(" on ").append(peer);
   if (const size_t failed = text.find(" failed"); failed != std::string::npos)
-    return "failed to call " + text.substr(0, failed);
+    return "failed to call " + text.substr(0, failed) + on_peer;
   if (text.ends_with(" breaker_open"))
     return "skipped the call to " +
-           text.substr(0, text.size() - std::string_view(" breaker_open").size()) +
+           text.substr(0, text.size() - std::string_view(" breaker_open").size()) + on_peer +
            ": the circuit breaker is open";
   std::string service = service_of(event.host);
   service = service.substr(0, service.find('-'));  // strips the instance number
@@ -189,7 +199,7 @@ std::string describe(const ClockEvent& event) {
   if (description != nullptr) return std::string(description->text);
   // Omits all other calls, which are bookkeeping.
   const bool call = text.starts_with("send ") || text.starts_with("recv ");
-  return call || text.ends_with(" reply without clock") ? "" : humanise(text);
+  return call || text.ends_with(" reply without clock") ? "" : humanise(text) + on_peer;
 }
 
 }  // namespace bookstore::cli

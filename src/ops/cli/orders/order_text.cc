@@ -294,7 +294,10 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   add("decided by", text_of(at(order, "/operator/review/decided_by")));
   add("decided at", time_of(at(order, "/operator/review/decided_at")));
   add("note", text_of(at(order, "/operator/review/note")));
-  add("attempt", text_of(at(order, "/operator/attempt")));
+  // After the checks, `attempt` also increases without any failure, when the order is submitted.
+  const std::string checked_attempt = text_of(at(order, "/operator/checked_attempt"));
+  add("attempt",
+      checked_attempt.empty() ? text_of(at(order, "/operator/attempt")) : checked_attempt);
   add("executor", text_of(at(order, "/operator/executor/state")));
   add("executor reason", text_of(at(order, "/operator/executor/reason")));
   add("executor error", text_of(at(order, "/operator/executor/error")), terminal::Colour::kRed);

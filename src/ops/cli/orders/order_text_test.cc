@@ -35,6 +35,14 @@ TEST(OrderText, OrderInReviewShowsDeadlineAndActions) {
   EXPECT_THAT(text, Not(HasSubstr("decided by"))) << "empty values are omitted";
 }
 
+TEST(OrderText, SubmissionIsNotShownAsAnotherAttempt) {
+  const auto text = [](const char* order) { return table(order_rows(parse(order))); };
+  EXPECT_THAT(text(R"({"operator":{"attempt":2,"checked_attempt":1}})"),
+              ::testing::ContainsRegex("attempt +1"));
+  EXPECT_THAT(text(R"({"operator":{"attempt":2,"checked_attempt":null}})"),
+              ::testing::ContainsRegex("attempt +2"));
+}
+
 TEST(OrderText, PricedOrderShowsDiscountDeliveryAndTax) {
   const json::Value order = parse(
       R"({"id":"ord_1","status":"completed","voucher":"SPRING","delivery_days":{"min":2,"max":4},)"

@@ -26,12 +26,15 @@ bool explains(const LogLine& line, const ClockEvent& event) {
   if (event.text == line.event) return true;
   if (line.event == "order_needs_attention") return event.text == "needs_attention";
   const std::string call = call_of(line);
+  // A failed Authorise has no events unless it ended the wait.
+  if (call == "Authorise" && event.text == "awaiting_payment") return true;
+  if (line.field("step") == "authorise" && event.text == "recv Authorise") return true;
   return !call.empty() &&
          (event.text == "recv " + call || event.text.starts_with(call + " failed"));
 }
 
 // Returns true if a log line reports this failed call. The line is preferred, because it names the
-// peer and the number of failures.
+// error and the number of failures.
 bool is_covered_by_log(const ClockEvent& event, const std::vector<LogLine>& lines) {
   return is_failed_call(event) && std::any_of(lines.begin(), lines.end(), [&](const LogLine& line) {
            return line.event == "call_failed" && explains(line, event);

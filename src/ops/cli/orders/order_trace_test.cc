@@ -101,6 +101,25 @@ TEST(OrderTrace, CollapsesRepeatedEvents) {
               ElementsAre("! executor failed to call Commit (12 times)"));
 }
 
+TEST(OrderTrace, NamesPeerOfFailedCall) {
+  const std::vector<ClockEvent> events = {{"orchestrator-1", "Init breaker_open (fraud)", ""},
+                                          {"executor-1.1", "send Commit (payment)", ""},
+                                          {"executor-1.1", "Commit failed (payment)", ""}};
+  EXPECT_THAT(
+      render(build_trace(events, {})),
+      ElementsAre("! orchestrator skipped the call to Init on fraud: the circuit breaker is open",
+                  "! executor failed to call Commit on payment"));
+}
+
+TEST(OrderTrace, FailedAuthoriseWithoutEventsPrecedesAuthorisation) {
+  const std::vector<ClockEvent> events = {{"orchestrator-1", "awaiting_payment", ""},
+                                          {"payment", "authorised", ""}};
+  const LogLine failed =
+      at_second(1, "orchestrator",
+                "level=warning event=call_failed peer=payment method=Authorise order_id=o");
+  EXPECT_EQ(render(build_trace(events, {failed})).back(), "payment authorised the payment");
+}
+
 // A line that explains no event is placed by the events that have timestamps.
 TEST(OrderTrace, UnmatchedLineFollowsEarlierEvents) {
   const auto trace =

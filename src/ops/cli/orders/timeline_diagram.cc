@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "causality/event_names.h"
 #include "terminal/text.h"
 
 namespace bookstore::cli {
@@ -83,7 +84,10 @@ std::string draw_timeline_diagram(const std::vector<Event>& events, bool coloure
       text += terminal::colourise(terminal::Colour::kDim, "│", coloured) +
               std::string(kColumn - 1, ' ');
     }
-    text += terminal::colourise(terminal::Colour::kBold, hosts[i], coloured) + "\n";
+    text += terminal::colourise(terminal::Colour::kBold, hosts[i], coloured);
+    if (const std::string meaning = causality::describe_host(hosts[i]); !meaning.empty())
+      text += terminal::colourise(terminal::Colour::kDim, ": " + meaning, coloured);
+    text += '\n';
   }
   std::map<std::string, const Event*> last;
   for (const Event& event : events) {

@@ -15,8 +15,8 @@ TEST(TimelineDiagram, DrawsArrowsForRequestAndResponse) {
   std::vector<causality::Event> events = orchestrator.events();
   for (auto& event : fraud.events()) events.push_back(std::move(event));
   EXPECT_EQ(draw_timeline_diagram(causality::make_timeline(events).events, false),
-            "orchestrator-1\n"
-            "│   fraud\n"
+            "orchestrator-1: receives and validates the order\n"
+            "│   fraud: scores the fraud risk\n"
             "●   │  orchestrator-1: received\n"
             "●   │  orchestrator-1: send Init\n"
             "├──▶●  fraud: recv Init\n"

@@ -17,10 +17,6 @@ bool is_permanent_capture_failure(const ParticipantResult& result) {
          result.reason == "amount_differs";
 }
 
-const char* name_of(Participant participant) {
-  return participant == Participant::kInventory ? "inventory" : "payment";
-}
-
 const char* name_of(Call call) {
   switch (call) {
     case Call::kPrepare:

@@ -15,6 +15,9 @@ namespace bookstore::order_executor {
 
 // The two services that take part in each order's two-phase commit.
 enum class Participant : uint8_t { kInventory = 0, kPayment = 1 };
+inline const char* name_of(Participant participant) {
+  return participant == Participant::kInventory ? "inventory" : "payment";
+}
 enum class Call : uint8_t { kPrepare = 0, kCommit = 1, kAbort = 2 };
 
 // The state of one order as reported by a participant (common.v1.ParticipantState on the wire).

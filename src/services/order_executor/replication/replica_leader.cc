@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "causality/event_names.h"
 #include "order_executor/replication/replica.h"
 
 namespace bookstore::order_executor {
@@ -25,8 +26,9 @@ std::string_view method_of(Call call) {
 }
 
 // Returns the vector clock event name for a call, in the same form as the rpc layer.
-std::string event(const char* prefix, Call call, const char* end = "") {
-  return base::str(absl::StrCat(prefix, base::absl_view(method_of(call)), end));
+std::string event(const char* prefix, const BatchRequest& send, const char* end = "") {
+  return causality::with_peer(absl::StrCat(prefix, base::absl_view(method_of(send.call)), end),
+                              name_of(send.participant));
 }
 
 }  // namespace
@@ -70,7 +72,7 @@ void Replica::call(const BatchRequest& send) {
   for (const ids::OrderId& id : send.ids) {
     const Order& order = *state_machine_.order(id);
     call.orders.push_back({id, order.lines, order.card_token, order.amount,
-                           leader_state_->clocks.tick(order, event("send ", send.call)),
+                           leader_state_->clocks.tick(order, event("send ", send)),
                            order.traceparent});
   }
   work_.calls.push_back({send, std::move(call), leader_state_->coordinator});
@@ -89,7 +91,7 @@ void Replica::on_reply(const BatchRequest& send, uint64_t coordinator,
   if (!reply.ok()) {
     for (const ids::OrderId& id : send.ids) {
       const Order* order = unfinished(id);
-      if (order != nullptr) leader_state_->clocks.tick(*order, event("", send.call, " failed"));
+      if (order != nullptr) leader_state_->clocks.tick(*order, event("", send, " failed"));
     }
     return leader_state_->two_phase_commit.on_unavailable(send, now_ms);
   }
@@ -98,7 +100,7 @@ void Replica::on_reply(const BatchRequest& send, uint64_t coordinator,
     results.push_back(clocked.result);
     const ids::OrderId& id = clocked.result.id;
     if (const Order* order = unfinished(id)) {
-      leader_state_->clocks.receive(*order, event("recv ", send.call, " reply"), clocked.clock);
+      leader_state_->clocks.receive(*order, event("recv ", send, " reply"), clocked.clock);
     }
     if (!clocked.events.empty()) leader_state_->clocks.add(id, clocked.host, clocked.events);
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "causality/event_names.h"
+
 namespace bookstore::checkout {
 
 using causality::VectorClock;
@@ -20,13 +22,14 @@ bool CleanupProtocol::needs_seal(size_t target) const {
          (sealed_[target] == Seal::kNoResponse || sealed_[target] == Seal::kRetryLater);
 }
 
-VectorClock CleanupProtocol::send_seal() {
-  return history_.send("send Seal");
+VectorClock CleanupProtocol::send_seal(std::string_view peer) {
+  return history_.send(causality::with_peer("send Seal", peer));
 }
 
-void CleanupProtocol::on_seal(size_t target, Seal result, const VectorClock& clock) {
+void CleanupProtocol::on_seal(size_t target, std::string_view peer, Seal result,
+                              const VectorClock& clock) {
   sealed_[target] = result;
-  history_.receive("recv Seal reply", clock);
+  history_.receive(causality::with_peer("recv Seal reply", peer), clock);
   final_ = history_.clock();
 }
 

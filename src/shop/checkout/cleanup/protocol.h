@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "causality/history.h"
@@ -37,9 +38,11 @@ class CleanupProtocol {
                   size_t targets, const causality::VectorClock& final_clock);
 
   bool needs_seal(size_t target) const;
-  // Records a send event and returns the clock to put in the Seal.
-  causality::VectorClock send_seal();
-  void on_seal(size_t target, Seal result, const causality::VectorClock& clock);
+  // Records a send event and returns the clock to put in the Seal. `peer` names the target in
+  // the timeline.
+  causality::VectorClock send_seal(std::string_view peer);
+  void on_seal(size_t target, std::string_view peer, Seal result,
+               const causality::VectorClock& clock);
   // Returns true once every target is sealed or has no state for the order.
   bool is_final() const;
   // The merge of all clocks. Once is_final(), no checker adds events for the order.

@@ -18,14 +18,14 @@ VectorClock clock_of(std::string_view host, uint64_t count) {
 TEST(CleanupProtocol, IsFinalWhenEveryTargetIsSealedOrAbsent) {
   CleanupProtocol order("orchestrator-1#c1", clock_of("orchestrator-1", 9), 3, {});
   for (size_t target = 0; target < 3; ++target) EXPECT_TRUE(order.needs_seal(target));
-  const VectorClock sent = order.send_seal();
+  const VectorClock sent = order.send_seal("verification");
   EXPECT_EQ(sent.to_json(), R"({"orchestrator-1":9, "orchestrator-1#c1":1})");
-  order.on_seal(0, Seal::kSealed, clock_of("verification", 8));
-  order.on_seal(1, Seal::kAbsent, {});
-  order.on_seal(2, Seal::kRetryLater, {});
+  order.on_seal(0, "verification", Seal::kSealed, clock_of("verification", 8));
+  order.on_seal(1, "fraud", Seal::kAbsent, {});
+  order.on_seal(2, "suggestions", Seal::kRetryLater, {});
   EXPECT_FALSE(order.is_final());
   EXPECT_FALSE(order.needs_clear(0)) << "nothing is cleared before all are sealed";
-  order.on_seal(2, Seal::kSealed, clock_of("suggestions", 6));
+  order.on_seal(2, "suggestions", Seal::kSealed, clock_of("suggestions", 6));
   ASSERT_TRUE(order.is_final());
   EXPECT_EQ(order.final_clock().at("verification"), 8u);
   EXPECT_EQ(order.final_clock().at("suggestions"), 6u);

@@ -162,7 +162,7 @@ class CleanupBatch {
     size_t at = 0;
     for (const auto& [instance, members] : groups) {
       typename M::Request request;
-      for (const size_t order : members) fill(order, *request.add_orders());
+      for (const size_t order : members) fill(order, instance.first->peer(), *request.add_orders());
       // The call has no vector clock of its own; each entry carries its order's clock.
       instance.first->call(
           method, request,
@@ -196,17 +196,17 @@ class CleanupBatch {
         group([](const CleanupProtocol& order, size_t target) { return order.needs_seal(target); });
     call_all(
         wire::kSeal, groups,
-        [this](size_t order, wire::SealOrder& out) {
+        [this](size_t order, const std::string& peer, wire::SealOrder& out) {
           out.set_order_id(claims_[order].order_id.value);
           out.set_attempt(static_cast<uint32_t>(claims_[order].checked_attempt));
-          out.set_clock(orders_[order].send_seal().encode());
+          out.set_clock(orders_[order].send_seal(peer).encode());
         },
         [this](size_t order, size_t target, const wire::SealedOrder& result) {
           const auto clock = VectorClock::decode(result.clock());
           const auto events = causality::decode_events(result.host(), result.events());
           const auto verdict = result_of(result.outcome());
           if (!clock || !events) return;  // Treat a malformed entry as no response.
-          orders_[order].on_seal(target, verdict, *clock);
+          orders_[order].on_seal(target, targets_[order][target].service->peer(), verdict, *clock);
           if (verdict != CleanupProtocol::Seal::kSealed) return;
           histories_.push_back({claims_[order].order_id.value, claims_[order].checked_attempt,
                                 result.host(), result.events()});
@@ -242,7 +242,7 @@ class CleanupBatch {
         [](const CleanupProtocol& order, size_t target) { return order.needs_clear(target); });
     call_all(
         wire::kClear, groups,
-        [this](size_t order, wire::ClearOrder& out) {
+        [this](size_t order, const std::string& /*peer*/, wire::ClearOrder& out) {
           out.set_order_id(claims_[order].order_id.value);
           out.set_attempt(static_cast<uint32_t>(claims_[order].checked_attempt));
           out.set_final_clock(orders_[order].final_clock().encode());

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/status.h"
-#include "checkout/submission/review.h"
 #include "checkout/submission/submit.h"
+#include "checkout/validation/step_messages.h"
 #include "orders/history.h"
 #include "orders/store.h"
 #include "postgres/outage_log.h"
@@ -41,7 +41,17 @@ void count_payment(const Counters& counters, const orders::PaymentDecision& deci
   }
 }
 
+// An order leaves awaiting_payment only once, so the host needs no number.
+std::string payment_step_host(const Context& context) {
+  return context.config.host + "#pay";
+}
+
 }  // namespace
+
+PaymentEvents::PaymentEvents(const Context& context, const orders::AwaitingOrder& order)
+    : recorder(std::make_shared<causality::Recorder>(
+          payment_step_host(context),
+          causality::VectorClock::decode(order.clock).value_or(causality::VectorClock()))) {}
 
 base::DurationMs authorise_timeout_ms(const Context& context) {
   return context.config.policies->for_target({"payment", failure_policy::TrafficClass::kExecution})
@@ -50,7 +60,7 @@ base::DurationMs authorise_timeout_ms(const Context& context) {
 
 absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
     Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check,
-    base::Deadline deadline) {
+    PaymentEvents& events, base::Deadline deadline) {
   using Challenge = PaymentCheck::SandboxChallenge;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto submit,
                              parse_stored_submit(order.order_id, order.submit_bytes));
@@ -69,9 +79,18 @@ absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
   const std::string traceparent = check != nullptr       ? check->traceparent
                                   : request.background() ? ""
                                                          : submit.traceparent();
-  return context.services.payment.call_and_wait(
-      contracts::payment::kAuthorise, request,
-      {.deadline = deadline, .traceparent = traceparent, .idempotent = true});
+  auto reply =
+      context.services.payment.call_and_wait(contracts::payment::kAuthorise, request,
+                                             {.deadline = deadline,
+                                              .order = {order.order_id.value, {}, events.recorder},
+                                              .traceparent = traceparent,
+                                              .idempotent = true});
+  if (!reply.ok()) return reply;
+  StepOutputs outputs;
+  read_payment_events(reply->events(), outputs);
+  events.payment = {order.order_id.value, 0, std::move(outputs.payment_host),
+                    std::move(outputs.payment_events)};
+  return reply;
 }
 
 orders::PaymentDecision decide_payment(
@@ -86,12 +105,19 @@ orders::PaymentDecision decide_payment(
 }
 
 absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder& order,
-                                   const orders::PaymentDecision& decision,
+                                   const orders::PaymentDecision& decision, PaymentEvents events,
                                    base::Deadline deadline) {
-  PreparedDecision prepared = prepare_transition(
-      context, {.order_id = order.order_id, .revision = order.revision, .clock = order.clock},
-      decision.to);
-  orders::ReviewDecision& row = prepared.decision;
+  orders::ReviewDecision row;
+  orders::HistoryRow history;
+  // One lock, because a cancelled hedged call may still record an event.
+  events.recorder->locked([&](causality::History& own) {
+    own.local(orders::to_text(decision.to));
+    row.clock = own.clock().encode();
+    history = {order.order_id.value, 0, own.host(), own.take()};
+  });
+  row.order_id = order.order_id;
+  row.revision = order.revision;
+  row.to = decision.to;
   row.reason = decision.reason;
   const bool submits = decision.to == orders::State::kSubmitting;
   if (submits) {
@@ -107,7 +133,8 @@ absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder
                              context.services.orders.end_payment_wait(row, deadline));
   if (!attempt) return EndedWait();
   count_payment(context.counters, decision);
-  context.services.histories.add(std::move(prepared.history));
+  context.services.histories.add(std::move(history));
+  context.services.histories.add(std::move(events.payment));
   if (decision.card_declined) context.decline_reports.report(order.order_id.value);
   if (!submits) return EndedWait{true};
   return EndedWait{true, orders::TakenOverOrder{.order_id = order.order_id,
@@ -141,19 +168,23 @@ class PaymentWorker::Step {
 
  private:
   absl::Status advance() {
-    const auto reply = call_authorise(context_, order_, /*check=*/nullptr,
+    PaymentEvents events(context_, order_);
+    const auto reply = call_authorise(context_, order_, /*check=*/nullptr, events,
                                       next_deadline(authorise_timeout_ms(context_)));
     const orders::PaymentDecision decision = decide_payment(order_, reply);
     if (decision.to == orders::State::kAwaitingPayment) {
       return reschedule(reply.ok() && reply->status() ==
                                           contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED);
     }
-    BOOKSTORE_ASSIGN_OR_RETURN(const EndedWait ended, end_wait(context_, order_, decision,
-                                                               next_deadline(kDatabaseTimeoutMs)));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const EndedWait ended,
+        end_wait(context_, order_, decision, std::move(events), next_deadline(kDatabaseTimeoutMs)));
     if (ended.won) reached_ = decision;
     // The projection updates the row. If the Submit fails, LeaseRecovery repeats it.
     if (ended.to_submit &&
-        submit(context_, *ended.to_submit, next_deadline(context_.config.request_ms)).accepted())
+        submit(context_, *ended.to_submit, next_deadline(context_.config.request_ms),
+               payment_step_host(context_))
+            .accepted())
       reached_.to = orders::State::kAccepted;
     return absl::OkStatus();
   }
@@ -249,7 +280,7 @@ void PaymentWorker::check(PaymentCheck request,
   const bool taken = checks_.try_submit([this, request = std::move(request), done] {
     std::optional<orders::TakenOverOrder> to_submit;
     done(run_check(request, to_submit));
-    if (to_submit) resubmit_and_record(context_, *to_submit);
+    if (to_submit) resubmit_and_record(context_, *to_submit, payment_step_host(context_));
   });
   if (!taken) done(absl::ResourceExhaustedError("all threads for payment checks are busy"));
 }
@@ -263,15 +294,16 @@ absl::StatusOr<PaymentCheckResult> PaymentWorker::run_check(
   BOOKSTORE_ASSIGN_OR_RETURN(const auto order,
                              read(context_.services.pool, request.order_id, database_deadline()));
   if (!order) return PaymentCheckResult();
+  PaymentEvents events(context_, *order);
   auto reply = call_authorise(
-      context_, *order, &request,
+      context_, *order, &request, events,
       base::Deadline::after(context_.services.clock, authorise_timeout_ms(context_)));
   // The sandbox sends no webhooks, so this stands in for the one that follows a challenge.
   if (challenge) BOOKSTORE_RETURN_IF_ERROR(mark_due(request.order_id, database_deadline()));
   const orders::PaymentDecision decision = decide_payment(*order, reply);
   if (decision.to != orders::State::kAwaitingPayment) {
-    BOOKSTORE_ASSIGN_OR_RETURN(EndedWait ended,
-                               end_wait(context_, *order, decision, database_deadline()));
+    BOOKSTORE_ASSIGN_OR_RETURN(EndedWait ended, end_wait(context_, *order, decision,
+                                                         std::move(events), database_deadline()));
     to_submit = std::move(ended.to_submit);
     return PaymentCheckResult();
   }
@@ -288,7 +320,8 @@ absl::StatusOr<bool> PaymentWorker::cancel(const ids::OrderId& order_id, base::D
   BOOKSTORE_ASSIGN_OR_RETURN(
       const EndedWait ended,
       end_wait(context_, *order,
-               {orders::State::kRejected, std::string(orders::kReasonPaymentAbandoned)}, deadline));
+               {orders::State::kRejected, std::string(orders::kReasonPaymentAbandoned)},
+               PaymentEvents(context_, *order), deadline));
   return ended.won;
 }
 

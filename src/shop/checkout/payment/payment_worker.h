@@ -1,13 +1,16 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 
 #include "absl/status/statusor.h"
 #include "base/concurrency/lease_worker.h"
 #include "base/concurrency/worker_pool.h"
+#include "causality/recorder.h"
 #include "checkout/context.h"
 #include "checkout/runner.h"
+#include "orders/history.h"
 #include "orders/payment/awaiting_orders.h"
 #include "orders/payment/payment_decision.h"
 
@@ -19,11 +22,20 @@ namespace bookstore::checkout {
 // Returns the failure policy's timeout for one call of Authorise.
 base::DurationMs authorise_timeout_ms(const Context& context);
 
+// The vector clock events of one step. Every step continues from the order's stored clock, so their
+// counters collide, and only the step that ends the wait stores its events.
+struct PaymentEvents {
+  PaymentEvents(const Context& context, const orders::AwaitingOrder& order);
+
+  std::shared_ptr<causality::Recorder> recorder;  // This process's events.
+  orders::HistoryRow payment;                     // The payment service's events.
+};
+
 // Calls Payment.Authorise. `check` is the shopper's status request, or null for a call under the
 // lease.
 absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
     Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check,
-    base::Deadline deadline);
+    PaymentEvents& events, base::Deadline deadline);
 
 orders::PaymentDecision decide_payment(
     const orders::AwaitingOrder& order,
@@ -36,7 +48,7 @@ struct EndedWait {
 };
 // Stores `decision`, which must leave the state. After an error it may or may not be stored.
 absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder& order,
-                                   const orders::PaymentDecision& decision,
+                                   const orders::PaymentDecision& decision, PaymentEvents events,
                                    base::Deadline deadline);
 
 // Advances the orders that await their payment (docs/adr/0090). It leases those that are due, calls

@@ -7,6 +7,7 @@
 #include "base/concurrency/mailbox.h"
 #include "resilience/admission.h"
 #include "tests/fakes/checkout/runner_fixture.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -102,6 +103,28 @@ TEST_F(AwaitingPayment, SlowReadsOfPaymentMethodsOccupyNoCheckoutSlots) {
   }
   release.set_value();
   for (int i = 0; i < orders; ++i) EXPECT_EQ(events->take(), "202");
+}
+
+TEST_F(AwaitingPayment, TimelineHasOnlyTheAuthoriseThatEndedTheWait) {
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED);
+  const ids::OrderId id = id_of(checkout(paid_cart()));
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_AUTHORISED);
+  platform_->runner.start_workers();
+  const auto wait_deadline = base::Deadline::after(platform_->clock, 60'000);
+  std::vector<std::string> texts;
+  while (texts.empty() || texts.back() != "accepted") {
+    const auto stored =
+        orders::read_timeline(postgres::TestDatabase::shared().pool(), id, wait_deadline);
+    ASSERT_OK(stored);
+    texts.clear();
+    for (const causality::Event& event : stored->timeline.events) {
+      if (event.host.ends_with("#pay")) texts.push_back(event.text);
+    }
+  }
+  EXPECT_THAT(texts, ::testing::ElementsAre("send Authorise (payment)",
+                                            ::testing::HasSubstr("Authorise reply"), "submitting",
+                                            "send Submit (executor)",
+                                            ::testing::HasSubstr("Submit reply"), "accepted"));
 }
 
 TEST_F(AwaitingPayment, WorkerContinuesAfterChallengeAndReplayShowsCurrentState) {

@@ -18,6 +18,30 @@ using telemetry::Level;
 
 constexpr char kSweep[] = "sweep";
 
+// A decision and its history event. The event uses a separate vector clock host, because several
+// callers may race to decide and only one wins.
+struct PreparedDecision {
+  orders::ReviewDecision decision;
+  orders::HistoryRow history;
+};
+
+PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
+                                    orders::State to) {
+  const auto order_clock = causality::VectorClock::decode(order.clock);
+  // The host's name has room for three digits.
+  causality::History history(
+      absl::StrCat(context.config.host, "#r", static_cast<uint64_t>(order.revision) % 1'000),
+      order_clock.value_or(causality::VectorClock{}));
+  history.local(orders::to_text(to));
+  PreparedDecision prepared;
+  prepared.decision.order_id = order.order_id;
+  prepared.decision.revision = order.revision;
+  prepared.decision.to = to;
+  prepared.decision.clock = history.clock().encode();
+  prepared.history = {order.order_id.value, 0, history.host(), history.take()};
+  return prepared;
+}
+
 // Prepares a decision that ends the order without a charge.
 PreparedDecision prepare_termination(const Context& context, const orders::OrderForReview& order,
                                      orders::State to, std::string_view reason) {
@@ -69,23 +93,6 @@ void log_decision(const orders::ReviewDecision& decision) {
 
 }  // namespace
 
-PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
-                                    orders::State to) {
-  const auto order_clock = causality::VectorClock::decode(order.clock);
-  // The host's name has room for three digits.
-  causality::History history(
-      absl::StrCat(context.config.host, "#r", static_cast<uint64_t>(order.revision) % 1'000),
-      order_clock.value_or(causality::VectorClock{}));
-  history.local(orders::to_text(to));
-  PreparedDecision prepared;
-  prepared.decision.order_id = order.order_id;
-  prepared.decision.revision = order.revision;
-  prepared.decision.to = to;
-  prepared.decision.clock = history.clock().encode();
-  prepared.history = {order.order_id.value, 0, history.host(), history.take()};
-  return prepared;
-}
-
 absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest& request) {
   const telemetry::TraceScope trace(request.traceparent);
   const auto deadline = base::Deadline::after(context.services.clock, kDatabaseTimeoutMs);
@@ -104,16 +111,18 @@ absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest
                              context.services.orders.decide_review(decision, deadline));
   if (!attempt) return ReviewResult::kNotInReview;  // Lost a race with another decision.
   log_decision(decision);
-  context.services.histories.add(std::move(prepared.history));
+  context.services.histories.add(prepared.history);
   if (approved) context.counters.reviews_approved.increment();
   if (request.decision == ReviewRequest::Decision::kDecline)
     context.counters.reviews_declined.increment();
   if (!approved) return ReviewResult::kDecided;
-  resubmit_and_record(context, {.order_id = decision.order_id,
-                                .attempt = *attempt,
-                                .submit_bytes = std::move(decision.submit_bytes),
-                                .accept_before_ms = decision.accept_before_ms,
-                                .clock = std::move(decision.clock)});
+  resubmit_and_record(context,
+                      {.order_id = decision.order_id,
+                       .attempt = *attempt,
+                       .submit_bytes = std::move(decision.submit_bytes),
+                       .accept_before_ms = decision.accept_before_ms,
+                       .clock = std::move(decision.clock)},
+                      prepared.history.host);
   return ReviewResult::kDecided;
 }
 

@@ -6,7 +6,6 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "checkout/context.h"
-#include "orders/history.h"
 
 namespace bookstore::checkout {
 
@@ -30,16 +29,6 @@ enum class ReviewResult {
   kNotInReview,  // Already decided, or never in review.
   kStale,        // The order's revision differs from the requested one.
 };
-
-// A decision and its history event. The event uses a separate vector clock host, because several
-// callers may race to decide and only one wins.
-struct PreparedDecision {
-  orders::ReviewDecision decision;
-  orders::HistoryRow history;
-};
-// Prepares the transition of a waiting order. Uses only the order's id, revision and clock.
-PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
-                                    orders::State to);
 
 // Stores the decision and, if the order was approved, submits it to the executor. If that fails,
 // LeaseRecovery (submit.h) repeats it. After an error, which is always a database error,

@@ -51,17 +51,20 @@ bool Submitted::accepted() const {
          result.kind == SubmitResult::Kind::kAlreadyAccepted;
 }
 
-Submitted submit(Context& context, const orders::TakenOverOrder& order, base::Deadline deadline) {
+Submitted submit(Context& context, const orders::TakenOverOrder& order, base::Deadline deadline,
+                 const std::string& host) {
   auto stored = parse_stored_submit(order.order_id, order.submit_bytes);
   // An earlier Submit may have been accepted, so the result is unknown and the order must not fail.
   if (!stored.ok()) return {};
   contracts::executor::SubmitRequest& request = *stored;
   request.set_accept_before_ms(order.accept_before_ms);
   const telemetry::TraceScope trace(request.traceparent());
-  // Continue the order's clock under a new host name. This process may have ticked its own entry
+  // A takeover continues under a new host name. This process may have ticked its own entry
   // after the row was written, and that count is not stored. The name has room for four digits.
   const auto recorder = std::make_shared<causality::Recorder>(
-      absl::StrCat(context.config.host, "#", static_cast<uint32_t>(order.attempt) % 10'000),
+      !host.empty()
+          ? host
+          : absl::StrCat(context.config.host, "#", static_cast<uint32_t>(order.attempt) % 10'000),
       causality::VectorClock::decode(order.clock).value_or(causality::VectorClock()));
   Submitted submitted;
   BOOKSTORE_CRASH_BEFORE(kSubmit);
@@ -86,10 +89,11 @@ void count_taken_over(Context& context, const ids::OrderId& order_id, int32_t at
                                      {"by", std::string(by)}});
 }
 
-bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order) {
+bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order,
+                         const std::string& host) {
   const base::Clock& clock = context.services.clock;
   const Submitted submitted =
-      submit(context, order, base::Deadline::after(clock, context.config.request_ms));
+      submit(context, order, base::Deadline::after(clock, context.config.request_ms), host);
   if (!submitted.accepted()) return false;
   const auto recorded = record_submit_result(context, order, submitted,
                                              base::Deadline::after(clock, kDatabaseTimeoutMs));

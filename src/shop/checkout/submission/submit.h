@@ -24,8 +24,10 @@ struct Submitted {
   // Returns true if the executor has the order.
   bool accepted() const;
 };
-// Sends the order's stored Submit. Does not update its row.
-Submitted submit(Context& context, const orders::TakenOverOrder& order, base::Deadline deadline);
+// Sends the order's stored Submit. Does not update its row. `host` is the vector clock host of
+// the caller, if it has just stored its clock with the order. By default the attempt has its own.
+Submitted submit(Context& context, const orders::TakenOverOrder& order, base::Deadline deadline,
+                 const std::string& host = {});
 
 // Counts and logs the takeover of an order with an expired lease. `by` is "retry" (a client's
 // request) or "sweep" (LeaseRecovery).
@@ -35,7 +37,8 @@ void count_taken_over(Context& context, const ids::OrderId& order_id, int32_t at
 // Like submit(), but also updates the row from the executor's response. After a failure the lease
 // expires and the order is taken over again. Returns true if the executor has the order and the
 // write did not fail.
-bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
+bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order,
+                         const std::string& host = {});
 
 // Parses the column submit_bytes. Returns DataLoss unless it is a Submit of this order.
 absl::StatusOr<contracts::executor::SubmitRequest> parse_stored_submit(

@@ -1,6 +1,7 @@
 #include "orders/routes/timeline_routes.h"
 
 #include "base/status.h"
+#include "causality/event_names.h"
 #include "causality/shiviz.h"
 #include "orders/routes/order_request.h"
 #include "orders/routes/routes.h"
@@ -84,7 +85,9 @@ api::DeferredResult show_timeline(api::Call& call) {
 
 json::Object timeline_json(const ids::OrderId& order_id, const orders::StoredTimeline& stored) {
   json::Array events;
+  json::Object hosts;
   for (const causality::Event& event : stored.timeline.events) {
+    if (!hosts.contains(event.host)) hosts[event.host] = causality::describe_host(event.host);
     json::Object clock;
     for (const auto& entry : event.clock) clock[entry.host()] = entry.count;
     events.push_back(
@@ -100,7 +103,8 @@ json::Object timeline_json(const ids::OrderId& order_id, const orders::StoredTim
                       {"cleaned_up", stored.cleaned_up},
                       {"expired", stored.expired},
                       {"events", std::move(events)},
-                      {"missing", std::move(missing)}};
+                      {"missing", std::move(missing)},
+                      {"hosts", std::move(hosts)}};
 }
 
 void add_timeline_routes(api::Routes& routes) {

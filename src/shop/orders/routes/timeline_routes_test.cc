@@ -33,7 +33,8 @@ TEST(Timeline, JsonListsEventsAndMissingHosts) {
       std::string(R"({"order_id":")") + kOrder +
           R"(","checked_attempt":1,"complete":false,"cleaned_up":true,"expired":false,"events":[{"host":"orchestrator-1",)"
           R"("event":"recv Init reply","clock":{"orchestrator-1":1}}],)"
-          R"("missing":[{"host":"fraud","events":1}]})");
+          R"("missing":[{"host":"fraud","events":1}],)"
+          R"("hosts":{"orchestrator-1":"receives and validates the order"}})");
 }
 
 TEST_F(TimelineRoute, ShivizLogIsValid) {

@@ -145,6 +145,16 @@ def breaker(shop):
     wait_for("the breaker to close", lambda: search_and_read_state(1), lambda state: state == "closed")
 
 
+def process_of(member_id):
+    return "executor" if member_id == 1 else f"executor-{member_id}"
+
+
+def whole(cluster):
+    return all(
+        member["role"] in ("leader", "follower") and member["term"] == cluster["term"] for member in cluster["members"]
+    )
+
+
 def election(shop):
     def show(subject, done):
         cluster = wait_for(subject, lambda: shop.admin("cluster"), lambda now: now["leader"] and done(now))
@@ -153,17 +163,66 @@ def election(shop):
         )
         return cluster
 
-    def whole(cluster):
-        return all(
-            member["role"] in ("leader", "follower") and member["term"] == cluster["term"]
-            for member in cluster["members"]
-        )
-
     old = show("all members", whole)["leader"]
-    with shop.frozen("executor" if old == 1 else f"executor-{old}"):
+    with shop.frozen(process_of(old)):
         show("a new leader", lambda cluster: cluster["leader"] != old)
         print("a new order is", shop.completed(shop.checkout())["status"])
     show("the old leader to follow", whole)
+
+
+def logs_of(cluster):
+    return [member["log"] for member in cluster["members"] if member["log"]]
+
+
+def last_index(log):
+    return log["first"] + len(log["terms"]) - 1
+
+
+def show_logs(shop, subject, done):
+    """Waits for a state of the cluster, and prints the terms of the last entries, uncommitted ones in parentheses."""
+    cluster = wait_for(subject, lambda: shop.admin("cluster"), lambda now: logs_of(now) and done(now))
+    for member in cluster["members"]:
+        line = f"{member['id']} {member['role']:12}"
+        if log := member["log"]:
+            entries = [
+                f"{term}" if index <= log["committed"] else f"({term})"
+                for index, term in enumerate(log["terms"], log["first"])
+            ]
+            line += f"commit {log['committed']}, last {last_index(log)}: {' '.join(entries[-12:])}"
+        print(line.rstrip())
+    return cluster
+
+
+def replication(shop):
+    def agree_after(cluster, index):
+        indexes = {end for log in logs_of(cluster) for end in (log["committed"], last_index(log))}
+        return len(indexes) == 1 and min(indexes) > index
+
+    def show_agreement(index):
+        return show_logs(shop, "equal logs", lambda now: whole(now) and agree_after(now, index))
+
+    def followers():
+        cluster = wait_for("all members", lambda: shop.admin("cluster"), whole)
+        return [process_of(member["id"]) for member in cluster["members"] if member["role"] == "follower"]
+
+    def order_without_majority():
+        with contextlib.ExitStack() as faults:
+            for process in followers():
+                faults.enter_context(shop.frozen(process))
+            order = shop.checkout()
+            log = logs_of(show_logs(shop, "the leader to step down", lambda now: not now["leader"]))[0]
+            print("a new order is", shop.admin(f"orders/{order['id']}")["status"])
+        print("the order is", shop.completed(order)["status"])
+        show_agreement(log["committed"])
+        return log
+
+    start = logs_of(show_agreement(0))[0]["committed"]
+    with shop.frozen(followers()[0]):
+        print("a new order is", shop.completed(shop.checkout())["status"])
+        show_logs(shop, "the majority to commit", lambda now: agree_after(now, start))
+    show_agreement(start)
+    # On a busy host, the leader can step down before it appends an entry.
+    wait_for("an uncommitted entry", order_without_majority, lambda log: last_index(log) > log["committed"])
 
 
 def queue(shop):
@@ -192,7 +251,7 @@ def stop(*_):
 
 
 def main():
-    experiments = {run.__name__: run for run in (validation, clocks, breaker, election, queue)}
+    experiments = {run.__name__: run for run in (validation, clocks, breaker, election, replication, queue)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("experiment", choices=experiments)
     parser.add_argument(

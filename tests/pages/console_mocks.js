@@ -9,6 +9,13 @@ function roleOf(id, leader, unreachable) {
   return id === leader ? 'leader' : 'follower';
 }
 
+// Without a leader, the last entry is not committed.
+const logOf = (leader) => ({
+  first: 184208,
+  terms: [...Array(5).fill(39), ...Array(4).fill(40), ...Array(leader ? 7 : 8).fill(41)],
+  committed: 184223,
+});
+
 const member = (id, leader, unreachable) => ({
   id,
   address: `127.0.0.1:720${id}`,
@@ -19,7 +26,7 @@ const member = (id, leader, unreachable) => ({
   applied: 184223,
   behind: unreachable ? 3120 : 0,
   snapshot: 180000,
-  log: unreachable ? null : { first: 184220, terms: [40, 40, 41, 41], committed: leader ? 184223 : 184222 },
+  log: unreachable ? null : logOf(leader),
   version: '0.3.0',
   problem: unreachable ? 'no connection' : '',
 });

@@ -1,5 +1,6 @@
 // `npm run pictures` regenerates docs/images from a platform that runs with `up --fault-injection`.
 import test from 'node:test';
+import { SCENES, mockEvents, mockSession } from './console_mocks.js';
 import { postFaultAction, faultState, signIn } from './operator.js';
 import { buy, hasHeading, toCheckout, visit } from './shopper.js';
 
@@ -8,11 +9,11 @@ const SCREEN = { width: 1280, height: 720 };
 const LONG = { timeout: 300_000 };
 
 // Takes a screenshot once images and fonts have loaded.
-async function screenshot(page, name) {
+async function screenshot(page, name, part = page) {
   await page.evaluate(() => document.fonts.ready);
   // Times out on a page with an event stream.
   await page.waitForLoadState('networkidle').catch(() => {});
-  await page.screenshot({ path: `${FOLDER}${name}.png`, animations: 'disabled' });
+  await part.screenshot({ path: `${FOLDER}${name}.png`, animations: 'disabled' });
 }
 
 test('shop home page', async (t) => {
@@ -34,6 +35,16 @@ test('order timeline', async (t) => {
     .getByText('Attempt 1: completed.')
     .evaluate((heading) => scrollBy(0, heading.getBoundingClientRect().top - 16));
   await screenshot(consolePage, 'console-order');
+});
+
+// With example data, because a real leader appends an uncommitted entry only just before it steps down.
+test('replicated log', async (t) => {
+  const before = async (blank) => {
+    await mockSession(blank);
+    await mockEvents(blank, SCENES['no quorum']);
+  };
+  const page = await visit(t, '/console/system', { before });
+  await screenshot(page, 'console-log', page.getByRole('region', { name: 'Replicated log' }));
 });
 
 test('overview, and leader failure under load', LONG, async (t) => {

@@ -93,11 +93,11 @@ def test_experiments_of_the_tour_show_what_it_describes(platform):
     assert start == "./bookstore up --detach --fault-injection --state var-tour --http 8090"
     assert stop == "./bookstore down --state var-tour"
     platform.up("--fault-injection")
-    validation, clocks, breaker, election, queue = (
+    validation, clocks, breaker, election, replication, queue = (
         subprocess.check_output([*command.split(), "--state", platform.state], cwd=ROOT, text=True)
         for command in experiments
     )
-    print(validation, clocks, breaker, election, queue, sep="\n")
+    print(validation, clocks, breaker, election, replication, queue, sep="\n")
 
     assert (
         "422 billing_invalid" in validation
@@ -118,6 +118,18 @@ def test_experiments_of_the_tour_show_what_it_describes(platform):
 
     (old_term, old_leader), (new_term, new_leader), _ = re.findall(r"term (\d+):.*(\d) leader", election)
     assert int(new_term) > int(old_term) and new_leader != old_leader and "order is completed" in election
+
+    # The commit index and last index of each reachable member, between the changes of the faults.
+    phases = re.split(r"(?:^-- .*\n)+", replication, flags=re.MULTILINE)
+    initial, majority, caught_up, *_, minority, healed = (
+        [(int(commit), int(last)) for commit, last in re.findall(r"commit (\d+), last (\d+)", phase)]
+        for phase in phases
+    )
+    assert len(majority) == 2 and min(majority) > max(initial) and "order is completed" in phases[1]
+    assert len(caught_up) == 3 and min(caught_up) >= max(majority)
+    [(commit, last)] = minority
+    assert commit < last and "order is submitting" in phases[-2]
+    assert len(healed) == 3 and min(healed)[0] > commit and "order is completed" in phases[-1]
 
     # economy-1 is the oldest order, so a tenth dispatch may take it early. Rows of one transaction have equal times.
     completed = {name: at for at, name in re.findall(r"(\S+) completed (\S+)", queue)}

@@ -20,6 +20,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/backoff.h"
+#include "base/concurrency/liveness.h"
 #include "base/status.h"
 #include "http/address.h"
 #include "http/router.h"
@@ -59,7 +60,7 @@ sigset_t stop_signals() {
 }
 
 // Blocks until a stop signal arrives and returns its number, or returns 0 at `deadline`. Flushes
-// throttled log lines every second.
+// throttled log lines every second, and resets systemd's watchdog unless the process hangs.
 int wait_for_stop(const base::Clock& clock, std::optional<base::Deadline> deadline = {}) {
   const sigset_t signals = stop_signals();
   for (;;) {
@@ -70,6 +71,8 @@ int wait_for_stop(const base::Clock& clock, std::optional<base::Deadline> deadli
     if (signal_number > 0) return signal_number;
     if (pause_ms == 0) return 0;
     telemetry::flush_throttled(telemetry::FlushScope::kExpired);
+    if (std::getenv("WATCHDOG_USEC") != nullptr && base::liveness_failure().empty())
+      notify_service_manager("WATCHDOG=1");
   }
 }
 

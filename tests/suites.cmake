@@ -72,7 +72,7 @@ foreach(suite IN ITEMS chaos cluster)
 endforeach()
 suite_test(NAME slow_host SUITE slow-host BUILDS apps chaos_slow_disk PACKAGES python3-pytest SERIAL
   COMMAND ${pytest} -rA tests/system/test_slow_host.py)
-suite_test(NAME failover_system SUITE failover BUILDS apps chaos_process_faults PACKAGES python3-pytest SERIAL
+suite_test(NAME failover_system SUITE failover BUILDS apps chaos_process_faults PACKAGES python3-pytest python3-venv SERIAL
   COMMAND ${pytest} -rA tests/system/test_failover.py)
 set_tests_properties(failover_system PROPERTIES TIMEOUT 7200)
 bookstore_command_test(NAME soak LABELS soak BUILDS apps PACKAGES python3-pytest python3-jsonschema SERIAL TIMEOUT 4800

@@ -10,8 +10,11 @@ import time
 import pytest
 
 from support.failover_shop import SERVICES, FailoverShop, send_signal
+from support.fault_proxy import FaultProxy
 from support.paths import BIN
 from support.slow_shop import EXECUTORS, SlowShop, process_tree
+from support.stripe_doubles import seahaven
+from support.stripe_shop import APPROVED, stripe_options
 from support.waiting import wait_for
 
 MEMBER_FAULTS = ["frozen", "stuck Raft", "stuck gRPC", "stalled disk"]
@@ -19,12 +22,19 @@ MEMBER_FAULTS += [f"without {dependency}" for dependency in ("postgres", "invent
 INSTANCE_FAULTS = [(service, fault) for service in SERVICES for fault in ("frozen", "stuck gRPC")]
 INSTANCE_FAULTS += [(service, "without postgres") for service in SERVICES if service != "verification"]
 
+needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root to read the environment of a service")
+
 
 @pytest.fixture
-def shop(platform, monkeypatch, pytestconfig):
+def start_shop(platform, monkeypatch, pytestconfig):
     # The services' users may be unable to read the build folder.
     monkeypatch.setenv("LD_PRELOAD", shutil.copy(BIN / "libchaos_process_faults.so", platform.state))
-    return FailoverShop(platform, pytestconfig.getoption("seed"))
+    return lambda *options: FailoverShop(platform, pytestconfig.getoption("seed"), *options)
+
+
+@pytest.fixture
+def shop(start_shop):
+    return start_shop()
 
 
 def check_sales_during_fault(shop, name, fault, diagnosis):
@@ -49,12 +59,23 @@ def test_faulty_member(shop, role, fault):
     check_sales_during_fault(shop, name, fault, rf"^member {EXECUTORS.index(name) + 1} \(")
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="needs root to read the environment of a service")
+@needs_root
 @pytest.mark.parametrize(("service", "fault"), INSTANCE_FAULTS)
 def test_faulty_instance_with_a_spare(shop, service, fault):
     with contextlib.ExitStack() as cleanup:
         shop.start_spare(service, cleanup)
         check_sales_during_fault(shop, service, fault, f"^{service} is ")
+
+
+@needs_root
+def test_payment_without_its_provider_beside_a_spare(platform, start_shop):
+    with seahaven() as double, FaultProxy(double) as proxy, contextlib.ExitStack() as cleanup:
+        cleanup.callback(proxy.shutdown)
+        shop = start_shop(*stripe_options(platform, proxy.url))
+        shop.payment_method = lambda buyer: double.payment_method(APPROVED)
+        shop.addresses["stripe"] = [f"127.0.0.1:{proxy.server_port}"]
+        shop.start_spare("payment", cleanup)
+        check_sales_during_fault(shop, "payment", "without stripe", "^payment is ")
 
 
 @pytest.mark.parametrize("name", ["verification", "inventory", "payment", "orchestrator"])

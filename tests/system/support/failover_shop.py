@@ -21,8 +21,8 @@ SERVICES = ("verification", "fraud", "suggestions", "inventory", "payment")
 class FailoverShop(SlowShop):
     """With TLS, so that the services use TCP as they do on several hosts."""
 
-    def __init__(self, platform, seed):
-        super().__init__(platform, seed, "--tls")
+    def __init__(self, platform, seed, *options):
+        super().__init__(platform, seed, "--tls", *options)
         self.addresses = {name: [self.endpoints["services"][name]["grpc"]] for name in SERVICES + EXECUTORS}
 
     def start_spare(self, service, cleanup):

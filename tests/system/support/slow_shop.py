@@ -70,10 +70,16 @@ class SlowShop:
             sql_rows(self.endpoints["database"], "SELECT count(*) FROM orders.orders WHERE state = 'completed'")[0]
         )
 
+    def payment_method(self, buyer):
+        return f"pm_card_visa_{buyer}"
+
     def buy(self):
         """Sends one checkout with a payment method, and does not retry it."""
         buyer = "".join(random.choices(string.ascii_lowercase, k=16))  # Digits could look like a card number.
-        body = checkout_request(buyer) | {"payment": {"method": f"pm_card_visa_{buyer}"}, "expected_total": self.total}
+        body = checkout_request(buyer) | {
+            "payment": {"method": self.payment_method(buyer)},
+            "expected_total": self.total,
+        }
         del body["card"]
         status, reply = http(f"{self.platform.url}/v1/checkout", body, JSON | {"Idempotency-Key": buyer})
         return "accepted" if status == 202 else json.loads(reply)["code"] if status else reply

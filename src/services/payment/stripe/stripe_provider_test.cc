@@ -112,6 +112,7 @@ TEST_F(StripeProviderTest, RetryAfterBeyondTheDeadlineFailsWithoutAnotherRequest
     return provider_->read_intent("pi_1", {base::Deadline::after(clock_, 29'000)});
   });
   EXPECT_THAT(result.status().ToString(), HasSubstr("rate limit"));
+  EXPECT_TRUE(absl::IsResourceExhausted(result.status())) << "callers must see shed load";
 }
 
 TEST_F(StripeProviderTest, MissingResponseEndsAtTheDeadline) {

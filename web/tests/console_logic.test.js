@@ -147,7 +147,7 @@ test('the summary gives the level and advice for each kind of failure', () => {
 test('the advice is to wait only if the service restarts automatically', () => {
   const advice = (code) => summary({ s: 0, missing: ['payment'], code, problem: 'something new' }).advice;
   assert.match(advice('unreachable'), /^None yet/);
-  assert.match(advice('unresponsive'), /kill -9/);
+  assert.match(advice('unresponsive'), /hangs for 60 s is restarted/);
   assert.match(advice('forced_open'), /under Breakers/);
   assert.match(advice('failing'), /something new/);
   assert.equal(summary({ s: 0, warnings: ['failure policy: invalid'] }).level, 'wait');

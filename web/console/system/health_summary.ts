@@ -126,7 +126,7 @@ function consensusProblem(state: State, cluster: Cluster, now: number): HealthSu
       issue: describeDown(down.map(nameOf)),
       detail: `No quorum: ${reachable} of ${cluster.members.length} members reachable. Accepted orders wait. New ones are rejected, not charged.`,
       advice:
-        'Restore a member; orders then resume automatically. A crashed process is restarted for you. For a hung one, find its pid with `./bookstore status` and run `kill -9`. If a majority is permanently lost: `./bookstore cluster force-new`. To diagnose: `./bookstore cluster why`',
+        'Restore a member; orders then resume automatically. A crashed process is restarted at once, and a hung one after 60 s (except with Compose). If a majority is permanently lost: `./bookstore cluster force-new`. To diagnose: `./bookstore cluster why`',
     };
   }
   const leader = leaderOf(cluster);

@@ -3,7 +3,7 @@
 import type { Service } from './state';
 
 export const HUNG_PROCESS_ADVICE =
-  'A hung process is not restarted: find its pid with `./bookstore status` and run `kill -9` to force a restart.';
+  'A process that hangs for 60 s is restarted for you. With Compose, restart its container.';
 
 // `code` is a check code of GET /readyz. An unknown code is reported with the service's `problem`
 // text.

@@ -237,6 +237,17 @@ def test_certificate_renewal_and_hangup_signal_restart_nothing(machine):
     assert machine.show("MainPID") == processes
 
 
+def test_watchdog_restarts_only_the_frozen_service(machine):
+    def restarted():
+        return [role for role, old, new in zip(ROLES, processes, machine.show("MainPID")) if new != old]
+
+    processes = machine.show("MainPID")
+    machine.run("systemctl kill --signal STOP bookstore-verification")
+    wait_for(restarted, "a restart", seconds=90, interval_seconds=1)
+    machine.buy()
+    assert restarted() == ["verification"]
+
+
 def test_secrets_in_the_layout_of_a_kubernetes_volume_are_reloaded_after_a_swap(machine):
     """The files belong to root, have mode 0440, and are reached through a symbolic link that is replaced."""
     publish = """

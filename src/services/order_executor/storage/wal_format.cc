@@ -61,7 +61,7 @@ std::string encode_segment_header(const SegmentHeader& header) {
   const uint64_t checksum = base::hash64(out.bytes());
   out.u64(checksum);
   BOOKSTORE_CHECK(out.bytes().size() == kSegmentHeaderSize, out.bytes().size());
-  return out.take();
+  return out.bytes();  // With take(), GCC 12 gives a false -Warray-bounds warning.
 }
 
 std::optional<SegmentHeader> decode_segment_header(std::string_view bytes) {

@@ -319,15 +319,15 @@ TEST_F(RpcTest, UnreachablePeerOpensBreaker) {
   const BreakerReport report = client_->breakers().front();
   EXPECT_EQ(report.snapshot.state, resilience::CircuitBreaker::State::kOpen);
   ASSERT_EQ(report.changes.size(), 1u);
-  EXPECT_EQ(report.changes[0].change.failures, 20u);
+  EXPECT_EQ(report.changes[0].change.failures, 5u);
   EXPECT_NE(report.changes[0].last_error, "");
   EXPECT_GE(clock_.wall_ms(), report.since_ms);
-  // Twenty calls failed, but each event is logged only once.
+  // Five calls failed, but each event is logged only once.
   EXPECT_THAT(log.lines_of("peer_unreachable"),
               ElementsAre(HasSubstr("peer=fraud address=127.0.0.1:1 error=\"UNAVAILABLE: ")));
   EXPECT_THAT(log.lines_of("breaker_opened"),
               ElementsAre(MatchesRegex(
-                  "breaker_opened peer=fraud traffic_class=checkout calls=20 failures=20 "
+                  "breaker_opened peer=fraud traffic_class=checkout calls=5 failures=5 "
                   "slow=[0-9]+ last_error=\"UNAVAILABLE: .*\" probe_in_ms=[0-9]+")));
   ASSERT_GE(log.lines_of("call_failed").size(), 1u);
   EXPECT_THAT(log.lines_of("call_failed")[0], HasSubstr("peer=fraud method=CheckCard status="));

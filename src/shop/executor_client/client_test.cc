@@ -137,8 +137,14 @@ TEST_F(ClientTest, DiscoversNewlyAddedLeaderThroughFollowers) {
 
 TEST_F(ClientTest, UnreachableExecutorCausesDefiniteRejection) {
   const telemetry::CapturedLog log;
+  // Otherwise the log line would depend on whether the breaker is open at the last probe.
+  auto& policies = failure_policy::ActivePolicy::of_process();
+  const failure_policy::ActivePolicy::Target probes{"executor",
+                                                    failure_policy::TrafficClass::kBackground};
+  policies.set_override(probes, failure_policy::ActivePolicy::Mode::kObserving);
   connect({kClosedPort});
   const SubmitResult result = submit();
+  policies.clear_override(probes);
   EXPECT_EQ(result.kind, Kind::kRejected);
   EXPECT_EQ(result.rejection, "no_leader");
   EXPECT_THAT(log.lines_of("no_leader_found"),

@@ -216,7 +216,7 @@ test('a leader failure and the following election form one event', () => {
       'Leader executor stopped responding. executor-2 is the new leader. No leader for at most 2.0 s: no checkouts rejected.',
     ],
   );
-  assert.match(updateTexts({ s: 0 }, { s: 1, leader: 3 })[0], /^Leader executor transferred leadership/);
+  assert.match(updateTexts({ s: 0 }, { s: 1, leader: 3 })[0], /^Leader executor stepped down/);
 });
 
 test('a follower failure that breaks the quorum is not reported as harmless', () => {

@@ -38,7 +38,8 @@ constexpr ClosureText kClosureTexts[] = {
     {kLogOlder, "the Raft log is older than the database",
      "start the members that have the current log; if there are none, run './bookstore reconcile'"},
     {kBehind, "this member is behind",
-     "it executes nothing, and catches up once it reaches a leader"},
+     "it executes nothing, and catches up once it reaches a leader, unless it was removed "
+     "from the cluster; see './bookstore cluster why'"},
     {kDatabaseOlder, "the database is older than the Raft log",
      "check that it is the intended database, then run './bookstore reconcile'"},
     {kLogMissing, "the database records a cluster, but this member does not have its log",

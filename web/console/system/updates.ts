@@ -70,7 +70,7 @@ export function describeUpdate(update: Update, rejected: number): string {
   switch (update.event) {
     case 'leader_changed':
       return [
-        `Leader ${update.after} ${update.unreachable ? 'stopped responding' : 'transferred leadership'}. ${update.member} is the new leader.`,
+        `Leader ${update.after} ${update.unreachable ? 'stopped responding' : 'stepped down'}. ${update.member} is the new leader.`,
         `No leader for at most ${duration(update.leaderless_ms)}:`,
         rejected > 0 ? `${plural(rejected, 'checkout')} rejected, not charged.` : 'no checkouts rejected.',
       ].join(' ');

@@ -55,7 +55,7 @@ TEST(ReadinessSummary, HangingServiceIsReportedBesideOtherFindings) {
                            with_checks("executor-2", expiring),
                            {"inventory", absl::DeadlineExceededError("timed out")}});
   EXPECT_THAT(summary.issues,
-              ElementsAre(StartsWith("inventory is not responding; find the pid"),
+              ElementsAre(StartsWith("inventory is not responding; the supervisor restarts"),
                           "executor, executor-2 are degraded: certificate: renew it"));
   EXPECT_THAT(summary.not_checked, ElementsAre("the readiness checks of inventory"));
 }

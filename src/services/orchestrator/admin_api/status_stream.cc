@@ -31,6 +31,10 @@ json::Object group_json(const orders::WaitingOrders::Group& group) {
 base::HealthIssue inventory_issue(const std::vector<executor_client::MemberStatus>& members) {
   const contracts::executor::StatusReply* const leader = executor_client::leader_of(members);
   if (leader == nullptr || !leader->inventory_paused()) return {};
+  for (const auto& breaker : leader->breakers()) {
+    if (breaker.target() == "inventory" && breaker.state() == "forced_open")
+      return {kForcedOpen, "an operator has forced its breaker open"};
+  }
   return {kUnresponsive, "it did not respond to the last stock request"};
 }
 

@@ -206,15 +206,15 @@ TEST(DependencyProbes, ClosedCheckoutWithoutLeaderIsReportedWithoutGracePeriod) 
   executor_client::FakeExecutor member;
   member.status = [] {
     contracts::executor::StatusReply reply;
-    reply.set_closed_code("log_older");
-    reply.set_closed_reason("the Raft log is older");
+    reply.set_closed_code("database_older");
+    reply.set_closed_reason("the database is older");
     return reply;
   };
   executor_client::Client executor({.members = {member.start(clock)}}, clock, random);
   LeaderHistory leaders(clock);
   const auto issue = executor_issue(executor, leaders, base::Deadline::after(clock, 10'000));
   EXPECT_EQ(issue.code, kCheckoutClosed);
-  EXPECT_EQ(issue.reason, "the Raft log is older");
+  EXPECT_EQ(issue.reason, "the database is older");
 }
 
 TEST(DependencyProbes, TwoLeadersInOneTermAreAnIssue) {

@@ -58,9 +58,9 @@ TEST(ShopSimulation, ExecutesAcceptedOrdersOnceUnderFaults) {
 TEST(ShopSimulation, MemberRejoinsAfterItsSingleMemberLogIsMovedAway) {
   Outcome outcome;
   std::string trace;
-  (void)run_one(Workload::kShop, 7'620, 0.5, &trace, &outcome);
+  (void)run_one(Workload::kShop, 3'534'981, 0.5, &trace, &outcome);
   EXPECT_EQ(outcome.violation, "");
-  EXPECT_NE(trace.find("move the directory away"), std::string::npos);
+  EXPECT_NE(trace.find("which then rejoins its cluster"), std::string::npos);
   EXPECT_EQ(outcome.recovered, 0u);  // No new cluster was needed.
 }
 
@@ -68,7 +68,7 @@ TEST(ShopSimulation, MemberRejoinsAfterItsSingleMemberLogIsMovedAway) {
 TEST(ShopSimulation, SlowElectionAfterRecoveryNeedsNoOperator) {
   Outcome outcome;
   std::string trace;
-  (void)run_one(Workload::kShop, 168'171'575, 0.5, &trace, &outcome);
+  (void)run_one(Workload::kShop, 593, 0.5, &trace, &outcome);
   EXPECT_EQ(outcome.violation, "");
   EXPECT_EQ(outcome.recovered, 1u);
   EXPECT_NE(trace.find("a leader failure on slow disks"), std::string::npos);

@@ -141,6 +141,8 @@ int run(int argc, char** argv) {
   base::PeriodicTask dependency_checks;
   if (!benchmark) {
     process::add_database_checks(process, probe);
+    process.readiness().add_warning("participants",
+                                    [&] { return participants.failing_instances(); });
     dependency_checks.start({.thread_name = "dependencies"}, [&](const std::stop_token&) {
       return check_dependencies(probe, participants, node);
     });

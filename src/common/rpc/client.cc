@@ -512,11 +512,16 @@ size_t Client::available_peers() const {
       *current, Availability::kAvailable, [](const auto& one) { return one->availability(); }));
 }
 
-bool Client::check_health() {
+Client::Health Client::check_health() {
   const auto current = impl_->instances_.current();
   std::vector<std::future<bool>> checks;
   for (const auto& instance : *current) checks.push_back(instance->check_health());
-  return std::ranges::count_if(checks, [](auto& check) { return check.get(); }) > 0;
+  Health health;
+  for (size_t i = 0; i < checks.size(); ++i) {
+    if (!checks[i].get()) health.failing_addresses.push_back((*current)[i]->address());
+  }
+  health.any_serving = health.failing_addresses.size() < checks.size();
+  return health;
 }
 
 std::string Client::choose(std::string_view avoid) const {

@@ -74,6 +74,10 @@ class Client {
     std::string name;
     std::string address;
   };
+  struct Health {
+    bool any_serving = false;
+    std::vector<std::string> failing_addresses;
+  };
   // An instance that DNS no longer lists receives pinned calls for this long, so that the checks
   // and the cleanup of its orders can finish.
   static constexpr base::DurationMs kRemovedKeptMs = 10'000;
@@ -127,8 +131,8 @@ class Client {
   // Returns how many of peers() are connected and not ejected (rpc/load_balancer.h).
   size_t available_peers() const;
   // Sends a health check to every instance, on the connection that calls use, and ejects those that
-  // fail it. Returns true if any is serving. Ignores the breakers, and blocks for up to 1 s.
-  bool check_health();
+  // fail it. Ignores the breakers, and blocks for up to 1 s.
+  Health check_health();
   // Returns the address of the instance that should handle a new order (rpc/load_balancer.h).
   // `avoid` is the address of an instance that has already failed this order; it is a last resort.
   std::string choose(std::string_view avoid = {}) const;

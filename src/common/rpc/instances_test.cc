@@ -96,10 +96,12 @@ TEST_F(InstancesTest, FailingInstanceIsEjectedAndItsCallIsRepeatedWithoutABudget
 
 TEST_F(InstancesTest, HealthCheckEjectsAnInstanceBeforeACallFails) {
   servers_[0]->set_serving(false);
-  EXPECT_TRUE(client_->check_health());
+  const Client::Health health = client_->check_health();
+  EXPECT_TRUE(health.any_serving);
+  EXPECT_EQ(health.failing_addresses, std::vector{client_->peers()[0].address});
   EXPECT_EQ(client_->available_peers(), 1u);
   servers_[1]->set_serving(false);
-  EXPECT_FALSE(client_->check_health());
+  EXPECT_FALSE(client_->check_health().any_serving);
   EXPECT_OK(score()) << "ejected instances are the last resort";
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <memory>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/check.h"
 #include "causality/history.h"
 #include "contracts/methods.h"
@@ -135,11 +137,26 @@ std::vector<rpc::BreakerReport> RpcParticipants::breakers() const {
 }
 
 std::string RpcParticipants::check_health() {
+  std::string missing;
+  std::vector<std::string> failing;
   for (rpc::Client* const participant : {&inventory_, &payment_}) {
-    if (!participant->check_health())
-      return "it reaches no working instance of " + participant->peer();
+    const rpc::Client::Health health = participant->check_health();
+    if (!health.any_serving) {
+      missing = "it reaches no working instance of " + participant->peer();
+      break;
+    }
+    for (const std::string& address : health.failing_addresses)
+      failing.push_back(
+          absl::StrCat(participant->peer(), " at ", address, " fails its health check"));
   }
-  return "";
+  const std::lock_guard lock(mutex_);
+  failing_instances_ = absl::StrJoin(failing, "; ");
+  return missing;
+}
+
+std::string RpcParticipants::failing_instances() const {
+  const std::lock_guard lock(mutex_);
+  return failing_instances_;
 }
 
 void RpcParticipants::call(const OutgoingCall& call, Done done) {

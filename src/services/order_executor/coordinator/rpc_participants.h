@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ class RpcParticipants final : public Participants {
   // Returns a message if no instance of a participant passes a health check, and otherwise "".
   // Blocks for up to 2 s. Thread-safe.
   std::string check_health();
+  // Returns a message that names the instances which failed the last check although another
+  // instance of their service passed it, or "". Thread-safe.
+  std::string failing_instances() const;
 
   // Returns the state of both clients' circuit breakers. Thread-safe.
   std::vector<rpc::BreakerReport> breakers() const;
@@ -43,6 +47,8 @@ class RpcParticipants final : public Participants {
   const base::Clock& clock_;
   rpc::Client inventory_;
   rpc::Client payment_;
+  mutable std::mutex mutex_;  // guards failing_instances_
+  std::string failing_instances_;
 };
 
 }  // namespace bookstore::order_executor

@@ -69,7 +69,10 @@ bool Replica::is_healthy(raft::NodeId member, base::SteadyMs now_ms) const {
 
 // The timers restart with each attempt, so that a transfer that fails is not repeated at once.
 void Replica::transfer_if_unable_to_execute(base::SteadyMs now_ms) {
-  if (can_execute_ || !is_leader()) return successor_since_ms_.clear();
+  if (can_execute_ || driver_->node().core().role() != raft::Role::kLeader)
+    return successor_since_ms_.clear();
+  // The times are kept during a transfer, so that the next voter is tried if it fails.
+  if (!is_leader()) return;
   for (const raft::NodeId voter : driver_->configuration().voters) {
     if (!peer_can_execute_[voter] || repairing_peers_.contains(voter)) {
       successor_since_ms_.erase(voter);

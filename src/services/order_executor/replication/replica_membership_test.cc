@@ -1,6 +1,7 @@
 // Tests a cluster of three replicas on one thread. Messages are delivered immediately or dropped.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -235,6 +236,20 @@ TEST_F(ReplicaClusterTest, LeaderThatCannotExecuteTransfersOnceToTheMemberThatCa
   EXPECT_EQ(leader_id(), able);
   run_seconds(60);
   EXPECT_EQ(leader()->term(), term + 1);
+}
+
+TEST_F(ReplicaClusterTest, FailedTransferIsFollowedByOneToTheNextMember) {
+  const raft::NodeId first = std::min(follower(1), follower(2));
+  const raft::NodeId second = std::max(follower(1), follower(2));
+  Replica& old_leader = *leader();
+  old_leader.set_can_execute(false);
+  run_seconds(7);
+  run_until([this, end_ms = now_ms_ + 900] { return now_ms_ >= end_ms; });
+  partitioned_.insert(first);  // It still counts as healthy when the transfer starts.
+  run_until([&] { return !old_leader.is_leader(); });
+  ASSERT_EQ(leader(), nullptr);
+  run_seconds(5);
+  EXPECT_EQ(leader_id(), second);
 }
 
 TEST_F(ReplicaClusterTest, SharedOutageCausesNoElectionEvenIfTheLeaderRecoversLast) {

@@ -55,6 +55,7 @@ std::shared_ptr<ProviderCalls::Ticket> ProviderCalls::start(const std::string& k
 
 void ProviderCalls::run(const std::string& key, const std::shared_ptr<Ticket>& ticket,
                         const Job& job) {
+  base::WorkerPool::set_task_timeout(call_timeout_ms_);
   const auto result = stopping_ ? absl::CancelledError("payment is stopping")
                                 : job(base::Deadline::after(clock_, call_timeout_ms_));
   bool late = false;

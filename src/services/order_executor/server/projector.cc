@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "base/backoff.h"
+#include "base/check.h"
 #include "base/status.h"
 #include "crash/crash_point.h"
 #include "telemetry/log.h"
@@ -12,6 +13,8 @@ namespace bookstore::order_executor {
 namespace {
 
 using std::chrono::milliseconds;
+
+constexpr base::DurationMs kNoTimeoutMs = INT64_MAX / 2;
 
 // Returns true for the transitions that every order makes on its way to a terminal state. The
 // states that a new leader repeats and the results of an operator's command are not among them.
@@ -32,7 +35,8 @@ Projector::~Projector() {
 
 void Projector::start(OnDurable on_durable) {
   on_durable_ = std::move(on_durable);
-  thread_ = std::thread([this] { run(); });
+  const bool started = thread_.try_submit([this] { run(); });
+  BOOKSTORE_CHECK(started, "the projector must be started once, before stop()");
 }
 
 void Projector::stop() {
@@ -41,7 +45,7 @@ void Projector::stop() {
     stopping_ = true;
     changed_.notify_all();
   }
-  if (thread_.joinable()) thread_.join();
+  thread_.stop();
 }
 
 void Projector::add(const std::vector<Transition>& transitions) {
@@ -71,6 +75,7 @@ void Projector::run() {
 
 // Returns nullopt when stopping. The next leader projects the remaining transitions again.
 std::optional<std::vector<orders::Transition>> Projector::next_batch() {
+  base::WorkerPool::set_task_timeout(kNoTimeoutMs);
   std::unique_lock lock(mutex_);
   if (failures_in_a_row_ > 0) {
     const base::DurationMs pause_ms =
@@ -100,6 +105,7 @@ std::optional<std::vector<orders::Transition>> Projector::next_batch() {
 
 void Projector::write(const std::vector<orders::Transition>& batch) {
   BOOKSTORE_CRASH_BEFORE(kProjection);
+  base::WorkerPool::set_task_timeout(config_.timeout_ms);
   const auto report = write_(batch, base::Deadline::after(clock_, config_.timeout_ms));
   // A damaged row delays only its own transition, which is repeated until the row is repaired.
   if (absl::IsDataLoss(report.status()) && batch.size() > 1) {

@@ -6,11 +6,11 @@
 #include <map>
 #include <mutex>
 #include <set>
-#include <thread>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/concurrency/worker_pool.h"
 #include "order_executor/state_machine/order_state_machine.h"
 #include "orders/store.h"
 #include "telemetry/metrics.h"
@@ -113,7 +113,7 @@ class Projector {
   const base::Clock& clock_;
   const Counters counters_;
   OnDurable on_durable_;
-  std::thread thread_;
+  base::WorkerPool thread_{"projector", 1, 0};  // a pool, for its liveness check
 
   mutable std::mutex mutex_;  // guards the fields below
   std::condition_variable changed_;

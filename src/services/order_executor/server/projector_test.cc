@@ -6,6 +6,9 @@
 #include <atomic>
 #include <chrono>
 #include <deque>
+#include <thread>
+
+#include "base/concurrency/liveness.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -118,6 +121,25 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   EXPECT_EQ(projector.counters().completed.value(), 1u);
   EXPECT_EQ(projector.counters().failed.value(), 0u);
   EXPECT_EQ(projector.counters().canceled.value(), 1u);
+}
+
+TEST(Projector, WriteFarPastItsDeadlineFailsTheLivenessCheck) {
+  Rows rows;
+  base::SystemClock clock;
+  telemetry::Registry metrics;
+  const auto hangs_after = [&](base::DurationMs delay_ms) {
+    return !base::liveness_failure(clock.steady_ms() + delay_ms).empty();
+  };
+  const auto write = [&](const auto& batch, base::Deadline deadline) {
+    EXPECT_FALSE(hangs_after(deadline.remaining_ms(clock)));
+    EXPECT_TRUE(hangs_after(60'000));
+    return rows.write()(batch, deadline);
+  };
+  Projector projector({}, write, clock, metrics);
+  projector.start(rows.on_durable());
+  projector.add(transition_to("done", State::kCompleted, 1));
+  ASSERT_TRUE(rows.wait_durable(1));
+  while (hangs_after(60'000)) std::this_thread::yield();  // An idle projector has no deadline.
 }
 
 TEST(Projector, RepeatsOnlyTheTransitionOfADamagedRow) {

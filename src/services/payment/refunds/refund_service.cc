@@ -81,6 +81,7 @@ void add_refund_methods(rpc::Server& server, Refunds& refunds, SandboxRefunds& s
       [&refunds, &clock, threads](const auto& call, const auto& request, const auto& respond) {
         const base::Deadline deadline = call->deadline().at_most(clock, kRefundSyncTimeoutMs);
         const auto task = [&refunds, request, respond, deadline] {
+          base::WorkerPool::set_task_timeout(kRefundSyncTimeoutMs);
           respond(sync_refunds(refunds, request, deadline));
         };
         if (!threads->try_submit(task))

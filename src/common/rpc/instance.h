@@ -23,8 +23,8 @@
 
 namespace bookstore::rpc {
 
-// Returns true for an error that shows a fault of the called instance: UNAVAILABLE, except for
-// kNoLeader, INTERNAL and UNKNOWN.
+// Returns true for an error that shows a fault of the called instance: INTERNAL, UNKNOWN, and
+// UNAVAILABLE with any code but kNoLeader.
 bool is_instance_failure(const absl::Status& status);
 
 // The failure_policy::Guard objects (deadline, circuit breaker and retry budget) that a client

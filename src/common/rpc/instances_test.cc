@@ -31,7 +31,7 @@ class InstancesTest : public ::testing::Test {
         // A slow instance needs more time than the policy's deadline.
         if (slow_ && call.deadline().remaining_ms(clock_) < 2'000)
           return absl::DeadlineExceededError("slow");
-        if (down_ == static_cast<int>(at)) return absl::UnavailableError("down");
+        if (down_ == static_cast<int>(at)) return error_;
         return fraud::InitReply();
       };
       servers_[at]->handle(fraud::kInit, handler);
@@ -68,6 +68,7 @@ class InstancesTest : public ::testing::Test {
   failure_policy::ActivePolicy policies_;
   std::atomic<bool> slow_{false};
   std::atomic<int> down_{-1};
+  absl::Status error_ = absl::UnavailableError("down");  // Set it before `down_`.
   std::array<std::atomic<int>, 2> calls_{};
   std::array<std::unique_ptr<Server>, 2> servers_;
   std::unique_ptr<Client> client_;
@@ -115,6 +116,26 @@ TEST_F(InstancesTest, InstanceWithOpenBreakerIsNotChosen) {
   EXPECT_EQ(client_->choose(good), good) << "the avoided instance beats an open breaker";
   EXPECT_OK(score());
   EXPECT_EQ(calls_[1], calls_before);
+}
+
+TEST_F(InstancesTest, MissingLeaderDoesNotOpenTheBreaker) {
+  error_ = make_error(absl::StatusCode::kUnavailable, kNoLeader, "there is no leader");
+  down_ = 0;
+  for (int i = 0; i < 30; ++i) EXPECT_FALSE(score(client_->peers()[0].address).ok());
+  EXPECT_EQ(breaker_of("fraud-1"), State::kClosed);
+}
+
+TEST_F(InstancesTest, OversizedMessageDoesNotOpenTheBreaker) {
+  fraud::InitRequest request;
+  request.GetReflection()->MutableUnknownFields(&request)->AddLengthDelimited(
+      1'000, std::string(5 << 20, 'x'));
+  for (int i = 0; i < 30; ++i) {
+    const auto reply = client_->call_and_wait(fraud::kInit, request,
+                                              {.deadline = base::Deadline::after(clock_, 5'000),
+                                               .instance = client_->peers()[0].address});
+    EXPECT_EQ(reply.status().code(), absl::StatusCode::kResourceExhausted) << reply.status();
+  }
+  EXPECT_EQ(breaker_of("fraud-1"), State::kClosed);
 }
 
 TEST_F(InstancesTest, ChooseSkipsAvoidedAddress) {

@@ -62,7 +62,8 @@ void Node::stop() {
 template <class Result>
 void Node::post_request(const Replica::Done<Result>& done, TaskQueue::Task task) {
   if (!task_queue_->try_post(std::move(task), config_.queued_tasks_max)) {
-    done(absl::UnavailableError("the order executor is overloaded or stopping"));
+    done(task_queue_->closed() ? absl::UnavailableError("the order executor is stopping")
+                               : absl::ResourceExhaustedError("the order executor is overloaded"));
   }
 }
 

@@ -161,12 +161,13 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::report_probe_locked(
 }
 
 void CircuitBreaker::open_locked(base::SteadyMs now_ms, base::Random& random) {
-  // Jitter keeps many callers from retrying at the same time.
+  // Jitter keeps many callers from retrying at the same time. It only shortens the period, so that
+  // the maximum holds.
   const base::DurationMs open_ms = base::Backoff{config_.open_min_ms, config_.open_max_ms}.delay_ms(
-      consecutive_opens_, {.below_percent = 20, .above_percent = 20}, random);
+      consecutive_opens_, {.below_percent = 20}, random);
   enter_locked(State::kOpen);
   ++consecutive_opens_;
-  open_until_ms_ = now_ms + std::min(open_ms, config_.open_max_ms);
+  open_until_ms_ = now_ms + open_ms;
 }
 
 CircuitBreaker::Change CircuitBreaker::close_locked(base::SteadyMs now_ms) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <set>
 #include <vector>
 
 namespace bookstore::resilience {
@@ -67,12 +68,15 @@ TEST_F(CircuitBreakerTest, OverlappingFailuresCountOnce) {
   EXPECT_EQ(breaker_.state(), State::kOpen);
 }
 
-TEST_F(CircuitBreakerTest, JitterNeverExceedsTheLongestOpenPeriod) {
+TEST_F(CircuitBreakerTest, LongestOpenPeriodVariesBelowTheMaximum) {
   trip();
+  std::set<base::DurationMs> periods_ms;
   for (int i = 0; i < 100; ++i) {
     now_ms_ += 5'000;
     call(Outcome::kFailure);
+    periods_ms.insert(breaker_.retry_after_ms(now_ms_));
   }
+  EXPECT_GT(periods_ms.size(), 80u);
 }
 
 TEST_F(CircuitBreakerTest, ConcurrentTimeoutsFromOnePauseDoNotOpen) {

@@ -35,8 +35,8 @@ void PollerWatch::check() {
   start_health_check(channel_, base::EventLoopWatch::kStalledMs,
                      [state = state_](const grpc::Status& status, bool) {
                        if (status.ok()) state->loop.ran();
-                       state->connected =
-                           status.ok();  // A channel on a given socket cannot reconnect.
+                       // A channel on a given socket cannot reconnect.
+                       state->connected = status.ok();
                        state->in_flight = false;
                      });
 }

@@ -1,4 +1,4 @@
-"""A shop whose processes can be impaired (tests/chaos/process_faults.cc), with spares that are started by hand."""
+"""A shop whose processes can be impaired (tests/chaos/process_faults.cc), with second instances started by hand."""
 
 import collections
 import concurrent.futures

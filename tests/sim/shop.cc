@@ -73,7 +73,7 @@ Outcome ShopSimulation::run() {
     run_until_quiescent();
   }
   if (outcome_.violation.empty()) check_final_state();
-  if (outcome_.violation.empty() && random_.below(4) == 0) check_restarts_after_removals();
+  if (outcome_.violation.empty() && random_.below(4) == 0) check_restarts_after_changes();
   outcome_.trace_hash = trace_.hash();
   outcome_.events = trace_.events();
   return outcome_;

@@ -227,8 +227,9 @@ class ShopSimulation {
   void expect_progress(const char* condition, uint64_t timeout_us, uint64_t new_terms_max);
 
   // shop_membership.cc
-  void check_restarts_after_removals();
-  void request_removal(Node& leader, Node& removed);
+  void check_restarts_after_changes();
+  void check_restart_after_addition(Node& voter, Node& added);
+  void request_change(Node& leader, order_executor::ClusterChange change, Node& member);
 
   // shop_network.cc
   // Runs `action` at `to` after a network delay, unless the message is lost.

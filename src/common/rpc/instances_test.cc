@@ -128,7 +128,7 @@ TEST_F(InstancesTest, MissingLeaderDoesNotOpenTheBreaker) {
 TEST_F(InstancesTest, OversizedMessageDoesNotOpenTheBreaker) {
   fraud::InitRequest request;
   request.GetReflection()->MutableUnknownFields(&request)->AddLengthDelimited(
-      1'000, std::string(5 << 20, 'x'));
+      1'000, std::string(Server::Config().message_bytes_max, 'x'));
   for (int i = 0; i < 30; ++i) {
     const auto reply = client_->call_and_wait(fraud::kInit, request,
                                               {.deadline = base::Deadline::after(clock_, 5'000),

@@ -68,6 +68,18 @@ def test_faulty_instance_with_a_spare(shop, service, fault):
 
 
 @needs_root
+def test_diagnosis_names_an_inventory_instance_that_the_supervisor_does_not_run(shop):
+    with contextlib.ExitStack() as cleanup:
+        spare = shop.start_spare("inventory", cleanup)
+        spare.send_signal(signal.SIGSTOP)
+        assert shop.order_every_second(51, counted_from=20) == {"accepted": 31}
+        assert f"inventory at {shop.addresses['inventory'][1]} fails" in "\n".join(shop.issues())
+        spare.send_signal(signal.SIGCONT)
+        shop.wait_until_healthy()
+        shop.check_all_orders_complete()
+
+
+@needs_root
 def test_payment_without_its_provider_beside_a_spare(platform, start_shop):
     with seahaven() as double, FaultProxy(double) as proxy, contextlib.ExitStack() as cleanup:
         cleanup.callback(proxy.shutdown)
@@ -91,6 +103,29 @@ def test_only_instance_is_restarted(shop, name):
     shop.check_all_orders_complete()
 
 
+def test_orchestrator_with_a_stuck_http_loop_is_restarted(shop):
+    pid = shop.pid("orchestrator")
+    with shop.fault("orchestrator", "stuck HTTP"):
+        wait_for(lambda: shop.pid("orchestrator") != pid, "a restart", seconds=80, interval_seconds=1)
+    shop.wait_until_healthy()
+    assert shop.buy() == "accepted"
+
+
+def test_slow_provider_and_overridden_breakers_cause_no_election(platform, start_shop):
+    shop = start_shop()
+    (platform.state / "payment.environment").write_text("BOOKSTORE_SANDBOX_LATENCY=10s")
+    shop.kill("payment")
+    shop.wait_until_healthy()
+    term = shop.term()
+    shop.order_every_second(45)
+    assert shop.completed() < 35, "the provider must be slow"
+    assert shop.probe("payment", "/healthz") == 200
+    for target in ("inventory/execution", "payment/execution"):
+        platform.run("breakers", "open", target, "--reason", "test")
+    shop.order_every_second(30)
+    assert shop.term() == term
+
+
 @pytest.mark.parametrize("dependency", ["postgres", "inventory"])
 def test_shared_outage_of_five_minutes(shop, dependency):
     pids, term = shop.pids(), shop.term()
@@ -104,7 +139,8 @@ def test_shared_outage_of_five_minutes(shop, dependency):
         assert {shop.probe(name, "/healthz") for name in SERVICES + EXECUTORS} == {200}
     returned_at = time.monotonic()
     wait_for(lambda: shop.buy() == "accepted", "an accepted order", interval_seconds=1)
-    wait_for(lambda: shop.completed() > 0, "a completed order")
+    shop.accepted += 1
+    wait_for(lambda: shop.completed() >= shop.accepted, "the new order and all that have waited")
     seconds, elections = time.monotonic() - returned_at, shop.term() - term
     print(f"sales resumed after {seconds:.1f} s, with {elections:.0f} elections")
     assert seconds <= 10 and elections <= 5 and shop.pids() == pids
@@ -115,7 +151,8 @@ def test_shared_outage_of_five_minutes(shop, dependency):
 def test_breaker_opens_and_admits_a_lone_checkout_after_the_recovery(shop, service):
     with shop.fault(service, "frozen"):
         assert "accepted" not in shop.order_every_second(35)
-        assert re.search(rf"{service}.*checkout.*open", shop.platform.run("breakers", check=False))
+        # Only a breaker that has opened can be half open.
+        assert re.search(rf"{service}.*checkout.* (half.)?open", shop.platform.run("breakers", check=False))
     time.sleep(6)  # The promised time, without any call.
     assert shop.buy() == "accepted"
 

@@ -26,7 +26,7 @@ class FailoverShop(SlowShop):
         self.addresses = {name: [self.endpoints["services"][name]["grpc"]] for name in SERVICES + EXECUTORS}
 
     def start_spare(self, service, cleanup):
-        """Starts a second instance with the options of the first. `cleanup` is an ExitStack."""
+        """Starts a second instance with the options of the first. `cleanup` is an ExitStack. Returns the process."""
         process = pathlib.Path(f"/proc/{self.pid(service)}")
         environment = dict(entry.split("=", 1) for entry in (process / "environ").read_text().split("\0")[:-1])
         del environment["LD_PRELOAD"]
@@ -43,6 +43,7 @@ class FailoverShop(SlowShop):
             (self.platform.state / f"{caller}.environment").write_text(f"BOOKSTORE_{service.upper()}={addresses}")
             self.kill(caller)
         self.wait_until_healthy()
+        return spare
 
     def issues(self):
         return observed("cluster why", json.loads(self.platform.run("cluster", "why", "--json", check=False))["issues"])

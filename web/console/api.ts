@@ -6,10 +6,6 @@ import { withBase } from '../shared/site';
 
 export type Order = Schema<'OperatorOrder'>;
 
-// Like T, but every key must be present, if only as undefined. A request that replaces a record clears
-// what it omits, so its body has this type: a new field of the schema then fails the type check.
-export type Complete<T> = { [Key in keyof Required<T>]: T[Key] };
-
 // An error response. `code` is its problem code, and `errors` are the invalid fields.
 export class ApiError extends Error {
   constructor(

@@ -1,7 +1,6 @@
 // Converts between a book of the admin API and the texts of the editor's form. Has no side effects.
 import { plain } from '../../shared/money';
-import type { Schema } from '../../shared/schema';
-import type { Complete } from '../api';
+import type { Complete, Schema } from '../../shared/schema';
 import type { BookRecord } from '../books';
 import { minorUnits, narrow } from '../parse';
 

@@ -1,7 +1,6 @@
 // Converts between a voucher of the admin API and the texts of its form. Has no side effects.
 import { money, plain } from '../../shared/money';
-import type { Schema } from '../../shared/schema';
-import type { Complete } from '../api';
+import type { Complete, Schema } from '../../shared/schema';
 import { isoDay, percent, startOfDay } from '../format';
 import { minorUnits, narrow } from '../parse';
 

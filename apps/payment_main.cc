@@ -38,6 +38,13 @@ constexpr size_t kAuthoriseConnections = 12;
 // Stripe limits the reads per month.
 constexpr base::DurationMs kStripeComparisonIntervalMs = 3'600'000;
 
+// An instance without Stripe still responds to most calls, with "pending". Callers therefore learn
+// only from its health status that they should prefer another one.
+bool can_use(const payment::stripe::StripeProvider& stripe) {
+  const base::HealthIssue issue = stripe.issue();
+  return issue.code != "stripe_unreachable" && issue.code != "stripe_key_rejected";
+}
+
 int run(int argc, char** argv) {
   process::Process process(configuration::program_of(configuration::kPayment), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
@@ -109,10 +116,10 @@ int run(int argc, char** argv) {
   payment::Refunds refunds(pool, provider->name(), refund_provider, sandbox_refunds,
                            process.metrics());
   payment::Resolver resolver(pool, *provider, refund_provider);
-  rpc::Server server({.listen = process.listen(),
-                      .threads = options.size("threads"),
-                      .can_serve = [&probe] { return probe.reachable(); }},
-                     process.clock());
+  const auto can_serve = [&] { return probe.reachable() && (!stripe || can_use(*stripe)); };
+  rpc::Server server(
+      {.listen = process.listen(), .threads = options.size("threads"), .can_serve = can_serve},
+      process.clock());
   payment::add_service(server, vault, payments, process.metrics());
   payment::add_intent_methods(server, vault, authoriser, process.clock(),
                               {.threads = options.size("provider-threads")});

@@ -12,6 +12,8 @@ import pytest
 from support.failover_shop import SERVICES, FailoverShop, send_signal
 from support.fault_proxy import FaultProxy
 from support.paths import BIN
+from support.ports import free_port
+from support.shop_client import read_metrics, request
 from support.slow_shop import EXECUTORS, SlowShop, process_tree
 from support.stripe_doubles import seahaven
 from support.stripe_shop import APPROVED, stripe_options
@@ -87,7 +89,28 @@ def test_payment_without_its_provider_beside_a_spare(platform, start_shop):
         shop.payment_method = lambda buyer: double.payment_method(APPROVED)
         shop.addresses["stripe"] = [f"127.0.0.1:{proxy.server_port}"]
         shop.start_spare("payment", cleanup)
-        check_sales_during_fault(shop, "payment", "without stripe", "^payment is ")
+
+        def requests_for_orders():
+            return re.findall(r'stripe_requests_total{operation="(?!list).*', read_metrics(platform, "payment"))
+
+        with shop.fault("payment", "without stripe"):
+            shop.order_every_second(20)
+            assert shop.order_every_second(15) == {"accepted": 15}
+            requests = requests_for_orders()  # Those from before the ejection have timed out by now.
+            assert shop.order_every_second(16) == {"accepted": 16}
+            wait_for(lambda: shop.completed() >= shop.accepted, "all accepted orders")
+            assert requests and requests_for_orders() == requests
+            assert any(issue.startswith("payment is degraded: stripe") for issue in shop.issues())
+            assert shop.probe("payment", "/healthz") == 200
+        shop.wait_until_healthy()
+        shop.check_all_orders_complete()
+
+
+def test_shop_starts_without_its_provider_and_is_not_ready(platform):
+    platform.up(*stripe_options(platform, f"http://127.0.0.1:{free_port()}"))
+    wait_for(lambda: request(platform, "GET", "/readyz").status == 503, "an unready shop")
+    assert request(platform, "GET", "/readyz/local").status == 200
+    assert "payment is degraded: stripe" in platform.run("status", check=False)
 
 
 @pytest.mark.parametrize("name", ["verification", "inventory", "payment", "orchestrator"])

@@ -86,8 +86,8 @@ std::map<std::string, base::HealthIssue> parse_health_issues(
 }
 
 // Returns true if /readyz returns 200, or if every check has been run and checkout is closed: by a
-// breaker override, by the executors, by failing writes, or as `known_closed` states. A closed shop
-// must still start, or it could never be reopened.
+// breaker override, by the executors, by failing writes, by an unusable payment provider, or as
+// `known_closed` states. A closed shop must still start, or it could never be reopened.
 bool has_started(uint16_t port, bool known_closed, const base::Clock& clock) {
   const auto readyz = fetch_readyz(port, clock);
   if (!readyz.ok()) return false;
@@ -99,8 +99,11 @@ bool has_started(uint16_t port, bool known_closed, const base::Clock& clock) {
     return std::ranges::any_of(issues,
                                [&](const auto& check) { return check.second.code == code; });
   };
-  return (known_closed || issues.contains("breakers") || any_has("checkout_closed") ||
-          any_has("writes_failing")) &&
+  // Payment's own readiness, which does not require the provider, is checked separately.
+  const bool provider_unusable =
+      issues.contains("payment") && issues.at("payment").code == base::HealthIssue::kFailing;
+  return (known_closed || provider_unusable || issues.contains("breakers") ||
+          any_has("checkout_closed") || any_has("writes_failing")) &&
          !any_has(base::HealthIssue::kNotChecked);
 }
 

@@ -8,7 +8,7 @@ bookstore_library(NAME platform
        config/config_file.h config/settings.h options.h fault_injection/fault_proxy.h fault_injection/proxy_wiring.h fault_injection/fault_injector.h
        isolation/isolation.h isolation/ownership.h isolation/runtime_folder.h
        backup/contents.h backup/continuous_backup.h backup/repository.h backup/saved_files.h backup/setup.h
-  SRCS state/address.cc certificates.cc supervisor/subprocess.cc state/endpoints.cc cluster_startup.cc state/install_paths.cc supervisor/log_collector.cc platform.cc
+  SRCS state/address.cc certificates.cc supervisor/subprocess.cc state/endpoints.cc cluster_startup.cc state/install_paths.cc supervisor/log_collector.cc platform.cc startup_summary.cc
        config/config_file.cc config/settings.cc fault_injection/fault_proxy.cc fault_injection/proxy_wiring.cc fault_injection/fault_injector.cc os/ports.cc postgres/postgres_versions.cc postgres/embedded_postgres.cc os/connection_owners.cc os/procfs.cc
        service_specs.cc supervisor/signals.cc state/state_dir.cc supervisor/status_file.cc supervisor/supervisor.cc supervisor/watchdog.cc postgres/timeline_watch.cc wait_ready.cc postgres/temporary_database.cc
        postgres/database_checks.cc postgres/dump.cc postgres/schema.cc postgres/server_check.cc secrets.cc postgres/service_roles.cc state/original_folder.cc state/executor_folders.cc

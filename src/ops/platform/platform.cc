@@ -7,20 +7,13 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
-#include "backup_state/backup_state.h"
 #include "base/file.h"
-#include "base/health_issue.h"
 #include "base/status.h"
-#include "cluster_record/cluster_record.h"
 #include "contracts/methods.h"
 #include "failure_policy/policy_file.h"
 #include "going_live/going_live.h"
-#include "http/client.h"
-#include "http/public_url.h"
-#include "json/json.h"
 #include "keys/platform_key.h"
 #include "platform/backup/continuous_backup.h"
 #include "platform/backup/setup.h"
@@ -62,58 +55,6 @@ std::optional<uint16_t> previous_port(const std::map<std::string, uint16_t>& las
     if (const auto found = last.find(candidate); found != last.end()) return found->second;
   }
   return std::nullopt;
-}
-
-absl::StatusOr<http::Response> fetch_readyz(uint16_t port, const base::Clock& clock) {
-  http::Client client("127.0.0.1", port, clock);
-  return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs));
-}
-
-// Returns the failing checks of a /readyz response, keyed by check name.
-std::map<std::string, base::HealthIssue> parse_health_issues(
-    const absl::StatusOr<http::Response>& readyz) {
-  std::map<std::string, base::HealthIssue> issues;
-  const auto report = json::parse(readyz.ok() ? readyz->body : "");
-  const json::Value* const checks =
-      report.ok() && report->is_object() ? report->get_object().if_contains("checks") : nullptr;
-  if (checks == nullptr) return issues;
-  for (const json::Value& check : checks->as_array()) {
-    if (!check.as_object().contains("code")) continue;
-    const auto text = [&](const char* field) { return std::string(check.at(field).as_string()); };
-    issues[text("name")] = {text("code"), text("reason")};
-  }
-  return issues;
-}
-
-// Returns true if /readyz returns 200, or if every check has been run and checkout is closed: by a
-// breaker override, by the executors, by failing writes, by an unusable payment provider, or as
-// `known_closed` states. A closed shop must still start, or it could never be reopened.
-bool has_started(uint16_t port, bool known_closed, const base::Clock& clock) {
-  const auto readyz = fetch_readyz(port, clock);
-  if (!readyz.ok()) return false;
-  if (readyz->status == 200) return true;
-  const auto issues = parse_health_issues(readyz);
-  // A service that is still starting has not registered all of its checks.
-  if (issues.contains("process")) return false;
-  const auto any_has = [&](std::string_view code) {
-    return std::ranges::any_of(issues,
-                               [&](const auto& check) { return check.second.code == code; });
-  };
-  // Payment's own readiness, which does not require the provider, is checked separately.
-  const bool provider_unusable =
-      issues.contains("payment") && issues.at("payment").code == base::HealthIssue::kFailing;
-  return (known_closed || provider_unusable || issues.contains("breakers") ||
-          any_has("checkout_closed") || any_has("writes_failing")) &&
-         !any_has(base::HealthIssue::kNotChecked);
-}
-
-// Describes a closed checkout that needs no operator. Returns "" in every other case.
-std::string expected_closure(const ClusterAssessment& cluster, const PlatformOptions& options) {
-  if (cluster.closed_code == cluster_record::kDrill)
-    return "This shop is a restore drill, so checkout stays closed.";
-  if (options.restoring && !cluster.closed_code.empty())
-    return "Next, the restored database is compared with the payment provider.";
-  return "";
 }
 
 absl::Status prepare_trial_mode(const std::string& database, terminal::Console& console,
@@ -544,7 +485,7 @@ absl::Status Platform::wait_until_ready(const ServiceInstance& service) {
       clock_, base::Deadline::after(clock_, kServiceStartTimeoutMs));
   if (!absl::IsDeadlineExceeded(ready)) return ready;
   std::string message = base::str(ready.message());
-  for (const auto& [check, issue] : parse_health_issues(fetch_readyz(port, clock_)))
+  for (const auto& [check, issue] : failing_checks(port, clock_))
     absl::StrAppend(&message, "\n  failing check ", check, ": ", issue.reason);
   return absl::DeadlineExceededError(message);
 }
@@ -604,79 +545,6 @@ void Platform::start_status_writer() {
     status_changed_ = true;
     status_writer_.wake();
   });
-}
-
-// Returns the problems that start() has tolerated, the most important one last.
-std::vector<std::string> Platform::startup_problems() const {
-  std::vector<std::string> problems = cluster_.problems;
-  if (!expected_closure(cluster_, options_).empty()) problems.pop_back();
-  auto issues = parse_health_issues(fetch_readyz(endpoints_.orchestrator_metrics_port(), clock_));
-  if (issues.contains("breakers")) problems.insert(problems.begin(), issues["breakers"].reason);
-  if (issues["postgresql"].code == "writes_failing")
-    problems.push_back(issues["postgresql"].reason);
-  if (cluster_.state != ClusterAssessment::State::kClosed &&
-      issues["executor"].code == "checkout_closed")
-    problems.push_back("checkout is closed: " + issues["executor"].reason);
-  return problems;
-}
-
-void Platform::print_addresses() {
-  const auto print = [this](const char* label, const std::string& text) {
-    console_.line(absl::StrFormat("%-12s%s", label, text));
-  };
-  const auto public_url = http::parse_public_url(options_.public_url);
-  const std::string url = endpoints_.http_url() + (public_url.ok() ? public_url->base_path : "");
-  const auto link = [&](const char* path) {
-    return terminal::colourise(terminal::Colour::kCyan, url + path, console_.coloured());
-  };
-  if (has_pages()) {
-    print("shop", link("/"));
-    print("console", link("/console"));
-    print("sign in", "with the token in " + endpoints_.admin_token_file);
-    if (options_.fault_injection) print("faults", link("/console/faults"));
-  } else {
-    print("HTTP API", link("/v1/books"));
-  }
-  if (public_url.ok()) print("public URL", public_url->text() + "/");
-  print("payments", payments_summary_);
-  if (!options_.settings.empty())
-    print("options", describe_settings(options_.settings) + " (stored in " +
-                         state_.config_file().string() + ")");
-  print("details", "./bookstore status" +
-                       (options_.default_state ? "" : " --state " + state_.path().string()));
-}
-
-void Platform::print_summary() {
-  print_addresses();
-  for (const std::string& warning : exposure_warnings(options_))
-    console_.line("WARNING: " + warning);
-  if (lacks_backup(options_.settings))
-    console_.line(absl::StrCat("WARNING: ", backup_state::kMissingWarning));
-  if (options_.multilingual && !multilingual_in_use_) {
-    console_.line(
-        std::string(
-            "WARNING: search uses only the default model, because the multilingual model ") +
-        (endpoints_.multilingual_model.empty()
-             ? "is not available; run './bookstore up' again to download it, or pass "
-               "--multilingual-model DIR"
-             : "could not be loaded; './bookstore status' shows the reason"));
-  }
-  if (const std::string warning = isolation_->warning(); !warning.empty())
-    console_.line("WARNING: " + warning);
-  if (!backup_warning_.empty()) console_.line("WARNING: " + backup_warning_);
-  print_outcome();
-}
-
-void Platform::print_outcome() {
-  const std::vector<std::string> problems = startup_problems();
-  const std::string elapsed = terminal::format_duration(clock_.steady_ms() - started_ms_);
-  const std::string closure = expected_closure(cluster_, options_);
-  if (problems.empty() && closure.empty()) return console_.line("ready in " + elapsed);
-  console_.line("started in " + elapsed + (problems.empty() ? "" : ", but an operator must act:"));
-  for (const std::string& problem : problems)
-    console_.line(
-        terminal::colourise(terminal::Colour::kRed, "WARNING: " + problem, console_.coloured()));
-  if (!closure.empty()) console_.line(closure);
 }
 
 void Platform::show_logs() {

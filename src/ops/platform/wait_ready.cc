@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/status.h"
+#include "http/client.h"
+#include "json/json.h"
 
 namespace bookstore::platform {
 namespace {
@@ -15,6 +17,26 @@ constexpr base::DurationMs kReadinessPollMs = 25;
 constexpr base::DurationMs kPreviousServerGraceMs = 3'000;
 constexpr base::DurationMs kRecoveryReportMs = 2'000;
 constexpr base::DurationMs kSilentStartMs = 10'000;
+constexpr base::DurationMs kReadyzTimeoutMs = 1'000;
+
+absl::StatusOr<http::Response> fetch_readyz(uint16_t port, const base::Clock& clock) {
+  http::Client client("127.0.0.1", port, clock);
+  return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kReadyzTimeoutMs));
+}
+
+FailingChecks parse_failing_checks(const std::string& readyz_body) {
+  FailingChecks issues;
+  const auto report = json::parse(readyz_body);
+  const json::Value* const checks =
+      report.ok() && report->is_object() ? report->get_object().if_contains("checks") : nullptr;
+  if (checks == nullptr) return issues;
+  for (const json::Value& check : checks->as_array()) {
+    if (!check.as_object().contains("code")) continue;
+    const auto text = [&](const char* field) { return std::string(check.at(field).as_string()); };
+    issues[text("name")] = {text("code"), text("reason")};
+  }
+  return issues;
+}
 
 // Returns the message of a log line with which PostgreSQL reports that a recovery advances, or "".
 std::string recovery_step(const std::string& line) {
@@ -40,6 +62,30 @@ absl::Status wait_for_previous_server(const EmbeddedPostgres& database,
 }
 
 }  // namespace
+
+FailingChecks failing_checks(uint16_t port, const base::Clock& clock) {
+  const auto readyz = fetch_readyz(port, clock);
+  return readyz.ok() ? parse_failing_checks(readyz->body) : FailingChecks();
+}
+
+bool has_started(uint16_t port, bool known_closed, const base::Clock& clock) {
+  const auto readyz = fetch_readyz(port, clock);
+  if (!readyz.ok()) return false;
+  if (readyz->status == 200) return true;
+  const FailingChecks issues = parse_failing_checks(readyz->body);
+  // A service that is still starting has not registered all of its checks.
+  if (issues.contains("process")) return false;
+  const auto any_has = [&](std::string_view code) {
+    return std::ranges::any_of(issues,
+                               [&](const auto& check) { return check.second.code == code; });
+  };
+  // Payment has already passed its own readiness check, which requires everything but the provider.
+  const bool provider_unusable =
+      issues.contains("payment") && issues.at("payment").code == base::HealthIssue::kFailing;
+  return (known_closed || provider_unusable || issues.contains("breakers") ||
+          any_has("checkout_closed") || any_has("writes_failing")) &&
+         !any_has(base::HealthIssue::kNotChecked);
+}
 
 std::string start_failure(const ServiceView& view) {
   return view.unexpected_exits == 0 ? "" : view.name + " did not start " + exit_summary(view);

@@ -13,6 +13,7 @@ from support.failover_shop import SERVICES, FailoverShop, send_signal
 from support.fault_proxy import FaultProxy
 from support.paths import BIN
 from support.ports import free_port
+from support.recovery_shop import copy
 from support.shop_client import read_metrics, request
 from support.slow_shop import EXECUTORS, SlowShop, process_tree
 from support.stripe_doubles import seahaven
@@ -107,7 +108,8 @@ def test_payment_without_its_provider_beside_a_spare(platform, start_shop):
 
 
 def test_shop_starts_without_its_provider_and_is_not_ready(platform):
-    platform.up(*stripe_options(platform, f"http://127.0.0.1:{free_port()}"))
+    output = platform.up(*stripe_options(platform, f"http://127.0.0.1:{free_port()}"))
+    assert "WARNING: orders cannot be paid" in output and "ready in" not in output
     wait_for(lambda: request(platform, "GET", "/readyz").status == 503, "an unready shop")
     assert request(platform, "GET", "/readyz/local").status == 200
     assert "payment is degraded: stripe" in platform.run("status", check=False)
@@ -147,6 +149,21 @@ def test_slow_provider_and_overridden_breakers_cause_no_election(platform, start
         platform.run("breakers", "open", target, "--reason", "test")
     shop.order_every_second(30)
     assert shop.term() == term
+
+
+def test_closed_checkout_causes_no_election(platform, pytestconfig):
+    shop = SlowShop(platform, pytestconfig.getoption("seed"))
+    platform.run("down")
+    copy(platform.state / "postgres", platform.state / "old")
+    platform.up()
+    assert shop.buy() == "accepted"
+    wait_for(shop.completed, "the order")
+    platform.run("down")
+    copy(platform.state / "old", platform.state / "postgres")
+    assert "WARNING: checkout is closed" in platform.up()
+    wait_for(shop.leader, "a leader")
+    sales = shop.sell(rate=1, seconds=45)
+    assert sales.responses == {"checkout_closed": 45} and sales.new_terms == 0
 
 
 @pytest.mark.parametrize("dependency", ["postgres", "inventory"])

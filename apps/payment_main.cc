@@ -38,13 +38,6 @@ constexpr size_t kAuthoriseConnections = 12;
 // Stripe limits the reads per month.
 constexpr base::DurationMs kStripeComparisonIntervalMs = 3'600'000;
 
-// An instance without Stripe still responds to most calls, with "pending". Callers therefore learn
-// only from its health status that they should prefer another one.
-bool can_use(const payment::stripe::StripeProvider& stripe) {
-  const base::HealthIssue issue = stripe.issue();
-  return issue.code != "stripe_unreachable" && issue.code != "stripe_key_rejected";
-}
-
 int run(int argc, char** argv) {
   process::Process process(configuration::program_of(configuration::kPayment), argc, argv);
   if (const auto exit_code = process.parse()) return *exit_code;
@@ -116,7 +109,9 @@ int run(int argc, char** argv) {
   payment::Refunds refunds(pool, provider->name(), refund_provider, sandbox_refunds,
                            process.metrics());
   payment::Resolver resolver(pool, *provider, refund_provider);
-  const auto can_serve = [&] { return probe.reachable() && (!stripe || can_use(*stripe)); };
+  // An instance without Stripe still responds to most calls, with "pending". Callers therefore
+  // learn only from its health status that they should prefer another one.
+  const auto can_serve = [&] { return probe.reachable() && (!stripe || stripe->usable()); };
   rpc::Server server(
       {.listen = process.listen(), .threads = options.size("threads"), .can_serve = can_serve},
       process.clock());

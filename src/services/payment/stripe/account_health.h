@@ -26,6 +26,8 @@ class AccountHealth {
   base::HealthIssue issue() const;
   // Returns true if a successful request of any kind would change issue().
   bool needs_probe() const { return key_rejected_ || failures_ >= kFailuresMin; }
+  // Returns false if Stripe is known to be unreachable or to reject the key.
+  bool usable() const { return !key_rejected_ && (failures_ < kFailuresMin || failure_.empty()); }
 
  private:
   bool key_rejected_ = false;

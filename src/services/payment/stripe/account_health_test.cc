@@ -20,6 +20,17 @@ TEST(StripeAccountHealth, FirstFailureIsReportedButLaterOnesOnlyInARow) {
   EXPECT_TRUE(health.needs_probe());
 }
 
+TEST(StripeAccountHealth, OnlyAnUnreachableStripeOrARejectedKeyIsUnusable) {
+  AccountHealth health;
+  EXPECT_TRUE(health.usable());
+  health.record_failure("no route");
+  EXPECT_FALSE(health.usable());
+  health.record_response("create", 403);
+  EXPECT_TRUE(health.usable());
+  health.record_response("create", 401);
+  EXPECT_FALSE(health.usable());
+}
+
 TEST(StripeAccountHealth, MissingPermissionLastsUntilThatOperationSucceeds) {
   AccountHealth health;
   health.record_response("create", 403);

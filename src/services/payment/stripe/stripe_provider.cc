@@ -275,6 +275,10 @@ base::HealthIssue StripeProvider::issue() const {
   return client_->health().issue();
 }
 
+bool StripeProvider::usable() const {
+  return client_->health().usable();
+}
+
 absl::StatusOr<IntentResponse> StripeProvider::change(const absl::StatusOr<Request>& request,
                                                       const std::string& id, IntentCall call) {
   BOOKSTORE_RETURN_IF_ERROR(request.status());

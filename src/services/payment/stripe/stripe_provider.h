@@ -76,6 +76,7 @@ class StripeProvider final : public Provider,
 
   // Returns what the latest requests show about the key and the connection. Does not block.
   base::HealthIssue issue() const;
+  bool usable() const;  // See AccountHealth::usable(). Does not block.
 
  private:
   absl::StatusOr<IntentResponse> change(const absl::StatusOr<Request>& request,

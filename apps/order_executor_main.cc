@@ -124,7 +124,9 @@ int run(int argc, char** argv) {
       notes);
   if (!started.ok()) return process.fail(base::annotate(started, options.text("data")));
   order_executor::log_recovery(notes, node.status());
-  projector.start([&](auto ids) { node.projected(std::move(ids)); });
+  const absl::Status projecting =
+      projector.start([&](auto ids) { node.projected(std::move(ids)); });
+  if (!projecting.ok()) return process.fail(projecting);
   // The projector outlives the node, which it calls when a database write completes.
   const absl::Cleanup stop_projector = [&] { projector.stop(); };
 

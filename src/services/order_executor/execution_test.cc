@@ -39,12 +39,12 @@ class Executor {
         node_.start([this](const auto& transitions) { projector_.add(transitions); },
                     [](const auto& reason) { ADD_FAILURE() << reason; }, notes);
     EXPECT_OK(started);
-    projector_.start([this](const auto& ids) {
+    EXPECT_OK(projector_.start([this](const auto& ids) {
       node_.projected(ids);
       const std::lock_guard lock(mutex_);
       for (const auto& order : ids) durable_.insert(order.id.value);
       changed_.notify_all();
-    });
+    }));
   }
   ~Executor() {
     node_.stop();

@@ -4,7 +4,6 @@
 #include <chrono>
 
 #include "base/backoff.h"
-#include "base/check.h"
 #include "base/status.h"
 #include "crash/crash_point.h"
 #include "telemetry/log.h"
@@ -33,10 +32,10 @@ Projector::~Projector() {
   stop();
 }
 
-void Projector::start(OnDurable on_durable) {
+absl::Status Projector::start(OnDurable on_durable) {
   on_durable_ = std::move(on_durable);
-  const bool started = thread_.try_submit([this] { run(); });
-  BOOKSTORE_CHECK(started, "the projector must be started once, before stop()");
+  if (thread_.try_submit([this] { run(); })) return absl::OkStatus();
+  return absl::ResourceExhaustedError("cannot start a thread; raise the limit on processes");
 }
 
 void Projector::stop() {

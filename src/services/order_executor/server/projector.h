@@ -81,8 +81,8 @@ class Projector {
 
   // Starts the thread. `on_durable` runs on it, without the lock, and receives the orders whose
   // terminal state is durable, each with the latest Submit deadline (accept_before_ms) of its row.
-  // It must not call stop().
-  void start(OnDurable on_durable);
+  // It must not call stop(). Call this once. Fails if the system cannot create a thread.
+  absl::Status start(OnDurable on_durable);
   // Joins the thread, which waits for a write in progress (deadline `timeout_ms`). Pending
   // transitions are dropped; the next leader projects them again.
   void stop();

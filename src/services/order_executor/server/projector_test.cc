@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/concurrency/liveness.h"
+#include "tests/harness/assert_ok.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -109,7 +110,7 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   base::SystemClock clock;
   telemetry::Registry metrics;
   Projector projector({}, rows.write(), clock, metrics);
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   projector.add(transition_to("attention", State::kNeedsAttention, 1));
   projector.add(transition_to("done", State::kCompleted, 2));
   projector.add(transition_to("canceled", State::kCanceled, 3));
@@ -136,7 +137,7 @@ TEST(Projector, WriteFarPastItsDeadlineFailsTheLivenessCheck) {
     return rows.write()(batch, deadline);
   };
   Projector projector({}, write, clock, metrics);
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   projector.add(transition_to("done", State::kCompleted, 1));
   ASSERT_TRUE(rows.wait_durable(1));
   while (hangs_after(60'000)) std::this_thread::yield();  // An idle projector has no deadline.
@@ -157,7 +158,7 @@ TEST(Projector, RepeatsOnlyTheTransitionOfADamagedRow) {
   Projector projector({.retry_max_ms = 200}, write, clock, metrics);
   projector.add(transition_to("damaged", State::kCompleted, 1));
   projector.add(transition_to("other", State::kCompleted, 2));
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   ASSERT_TRUE(rows.wait_durable(1));
   repaired = true;
   ASSERT_TRUE(rows.wait_durable(2));
@@ -169,7 +170,7 @@ TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {
   base::SystemClock clock;
   telemetry::Registry metrics;
   Projector projector({}, rows.write(), clock, metrics);
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   // the fake table does not confirm this row
   projector.add(transition_to("rejected", State::kCompleted, 1));
   projector.add(transition_to("done", State::kCompleted, 77));
@@ -188,7 +189,7 @@ TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
   Projector projector({.intermediate_delay_ms = 1, .retry_min_ms = 1}, rows.write(), clock,
                       metrics);
   projector.add(transition_to("a", State::kAccepted, 1));
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   ASSERT_TRUE(rows.wait_writes(1));
   projector.add(transition_to("a", State::kCompleted, 9));
   ASSERT_TRUE(rows.wait_durable(1));
@@ -207,7 +208,7 @@ TEST(Projector, PromptOrderIsWrittenOnceWithItsTerminalState) {
   projector.add(transition_to("resumed", State::kExecuting, 3, State::kNeedsAttention));
   projector.add(transition_to("of an earlier leader", State::kAccepted, 4, State::kAccepted));
   projector.add(transition_to("b", State::kCompleted, 5));
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   ASSERT_TRUE(rows.wait_durable(1));
   EXPECT_EQ(projector.counters().applied.value(), 3u);
   EXPECT_EQ(projector.waiting(), 1u);
@@ -224,7 +225,7 @@ TEST(Projector, BatchSizeIsBounded) {
   for (int i = 0; i < 200; ++i) {
     projector.add(transition_to(std::to_string(i), State::kFailed, 1 + static_cast<uint64_t>(i)));
   }
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   ASSERT_TRUE(rows.wait_durable(200));
   EXPECT_EQ(rows.largest(), orders::Store::kBatchMax);
   EXPECT_LE(rows.writes(), 8);
@@ -237,7 +238,7 @@ TEST(Projector, StopsDuringDatabaseOutage) {
   telemetry::Registry metrics;
   Projector projector({.retry_min_ms = 60'000, .retry_max_ms = 60'000}, rows.write(), clock,
                       metrics);
-  projector.start(rows.on_durable());
+  ASSERT_OK(projector.start(rows.on_durable()));
   projector.add(transition_to("a", State::kCompleted, 1));
   ASSERT_TRUE(rows.wait_writes(1));
   projector.stop();

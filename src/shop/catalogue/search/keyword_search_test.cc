@@ -70,6 +70,18 @@ class KeywordSearchTest : public testing::Test {
   }
 };
 
+TEST_F(KeywordSearchTest, RefreshedVocabularyDoesNotWaitForAutovacuum) {
+  put({book("new", "Zymurgy for Quokkas", "Xenia Oort", "en", "brewing", "Yeast.")});
+  const auto state = TestDatabase::shared().pool().query({R"(
+    SELECT (SELECT count(*) FROM catalogue.word) - reltuples::bigint AS words_without_statistics,
+      gin_clean_pending_list('catalogue.word_by_trigram') AS pending_pages
+    FROM pg_class WHERE oid = 'catalogue.word'::regclass)"},
+                                                         {}, deadline());
+  ASSERT_OK(state);
+  EXPECT_EQ(state->row_or_die().int64("words_without_statistics"), 0);
+  EXPECT_EQ(state->row_or_die().int64("pending_pages"), 0);
+}
+
 TEST_F(KeywordSearchTest, EveryPhraseMustOccurAsWholeWordsInOneField) {
   const std::string phrases = R"("white whale" "moby dick" "melville" "the" "the" "!" )";
   EXPECT_THAT(search_ids(phrases + R"("the oceans")"), ElementsAre("whale"));

@@ -67,7 +67,6 @@ Backends::Backends(const Options& options_in, const keys::KeyRing& platform_key_
                                         clock, random)
                                   : nullptr),
       pool({options.values.text("database"), options.values.size("database-threads") + 4}, clock),
-      search_pool(postgres::pool_for_searches(options.values.text("database")), clock),
       catalogue_pool({options.values.text("database"), options.values.size("catalogue-threads")},
                      clock),
       quote_pool({options.values.text("database"), kQuoteThreads}, clock),
@@ -146,10 +145,9 @@ api::Routes Backends::api_routes(const process::Readiness& readiness,
   order_routes::add_personal_data_routes(routes, fraud_feature_names());
   order_routes::add_shop_routes(routes, storefront(), payments.stripe_publishable_key);
   order_routes::add_voucher_routes(routes);
-  catalogue_routes::add_routes(routes, {.store = catalogue,
-                                        .facet_counter = *facet_counter,
-                                        .search_pool = search_pool,
-                                        .suggestions = suggestions});
+  catalogue_routes::add_routes(
+      routes, {.store = catalogue, .facet_counter = *facet_counter, .suggestions = suggestions},
+      clock);
   fulfilment_routes::add_routes(routes, refund_services(*this), payments.provider,
                                 document_shop(options));
   fulfilment_routes::add_outbox_routes(routes, mailer(), platform_key);

@@ -59,8 +59,8 @@ struct Backends {
   // Operators' tokens and the audit log. Null disables the admin routes.
   const std::unique_ptr<operators::Access> operator_access;
   failure_policy::ActivePolicy& policies = failure_policy::ActivePolicy::of_process();
-  // Database connections: general, for keyword searches, for other catalogue reads, and for quotes.
-  postgres::Pool pool, search_pool, catalogue_pool, quote_pool;
+  // Database connections: general, for browsing and search, and for quotes.
+  postgres::Pool pool, catalogue_pool, quote_pool;
   orders::ForcedBreakers forced_breakers;
   orders::Store orders;
   orders::HistoryWriter histories;

@@ -245,8 +245,8 @@ int64_t search_cost(const http::Request& request) {
   return 1 + static_cast<int64_t>(query_bytes / kQueryBytesPerToken);
 }
 
-void add_routes(api::Routes& routes, const Services& services) {
-  const auto cache = stale_cache(services.search_pool.clock());
+void add_routes(api::Routes& routes, const Services& services, const base::Clock& clock) {
+  const auto cache = stale_cache(clock);
   routes.add(kListBooks, list_books, services).wrap = cache;
   routes.add(kGetBook, get_book, std::ref(services.store)).wrap = cache;
   routes.add(kGetHighlights, get_highlights);

@@ -182,7 +182,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     if (semantic_requested_) start_semantic_search(request_.filters, &BookSearch::filtered_);
     call_->dispatch([self = shared_from_this()](api::Call& call) {
       const auto search = [&](const catalogue::Filters& filters) {
-        return catalogue::KeywordSearch(self->services_.search_pool)
+        return catalogue::KeywordSearch(call.pool())
             .search(self->request_.query, filters, self->deadline_);
       };
       if (self->unfiltered_requested_)

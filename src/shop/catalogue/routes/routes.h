@@ -15,13 +15,12 @@ namespace bookstore::catalogue_routes {
 struct Services {
   catalogue::Store& store;  // On the connections of api::Dispatch::kCatalogue.
   catalogue::FacetCounter& facet_counter;
-  postgres::Pool& search_pool;  // Separate connections for keyword searches.
   rpc::Client& suggestions;
 };
 
 // Adds the catalogue's API: books, covers, exclusions and the groups below. The web pages are
 // in storefront.h.
-void add_routes(api::Routes& routes, const Services& services);
+void add_routes(api::Routes& routes, const Services& services, const base::Clock& clock);
 
 // Adds the lists of similar and recommended books.
 void add_recommendation_routes(api::Routes& routes, rpc::Client& suggestions);

@@ -1,8 +1,8 @@
 # catalogue_core (no I/O): book model, CSV and request parsing, query planning, rank fusion.
 # catalogue (PostgreSQL): book store, import, keyword search, facet counts.
 bookstore_library(NAME catalogue_core
-  HDRS book.h book_fields.h book_names.h import/book_validation.h import/book_row.h import/book_source.h search/browse_request.h search/rank_fusion.h isbn.h language.h price.h import/text_encoding.h search/text_match.h series.h search/series_match.h search/trade_numbers.h
-  SRCS search/browse_request.cc search/rank_fusion.cc isbn.cc import/book_row.cc import/book_validation.cc language.cc price.cc import/text_encoding.cc search/text_match.cc series.cc search/series_match.cc search/trade_numbers.cc
+  HDRS book.h book_fields.h book_names.h import/book_validation.h import/book_row.h import/book_source.h search/browse_request.h search/qualifiers.h search/rank_fusion.h isbn.h language.h price.h import/text_encoding.h search/text_match.h series.h search/series_match.h search/trade_numbers.h
+  SRCS search/browse_request.cc search/qualifiers.cc search/rank_fusion.cc isbn.cc import/book_row.cc import/book_validation.cc language.cc price.cc import/text_encoding.cc search/text_match.cc series.cc search/series_match.cc search/trade_numbers.cc
   DEPS base i18n ids money
   EXTERNAL absl iconv)
 

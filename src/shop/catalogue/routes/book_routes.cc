@@ -27,7 +27,7 @@ constexpr api::Route kListBooks{
         "search by title, by author (surname first or last, or spelled phonetically), by series "
         "and volume (`dune 3`), by ISBN-10 or ISBN-13 in any format, or by a scanned barcode. "
         "Search ignores case and accents, and tolerates a typo. The last word may be unfinished, "
-        "and quotation marks mean a phrase. If the shop has multilingual "
+        "and quotation marks mean a phrase, unless no book has it. If the shop has multilingual "
         "search turned on, the query may be in another language than the books. If no book "
         "matches, `items` is empty and `suggestions` lists near matches.\n\n"
         "A search returns at most 150 results. Each page is computed separately, so pages are "
@@ -40,9 +40,10 @@ constexpr api::Route kListBooks{
     .starts_on_http_thread = true,
     .parameters =
         {{.name = "q",
-          .schema = "SearchText",
+          .schema = "SearchQuery",
           .description = "The search query: keywords, a title, an author, a series, an ISBN, a "
-                         "barcode or a description of the book.",
+                         "barcode or a description of the book. Only the first 200 characters "
+                         "are used.",
           .example = "a whale and a captain"},
          {"mode", R"({"type": "string", "enum": ["keyword", "semantic", "hybrid"],
                       "default": "hybrid"})",

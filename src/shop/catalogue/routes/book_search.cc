@@ -150,7 +150,7 @@ catalogue::SearchLists lists_of(SearchResults results) {
                                .has_known_term = (*results.keyword)->has_known_term,
                                .known_term_share = (*results.keyword)->known_term_share,
                                .identified = (*results.keyword)->identified};
-  if (!results.semantic || !results.semantic->ok()) return lists;
+  if (!results.semantic || !results.semantic->ok() || (*results.keyword)->by_phrase) return lists;
   const contracts::suggestions::SearchReply& reply = **results.semantic;
   std::optional<catalogue::ModelHits> multilingual;
   if (reply.has_multilingual()) multilingual = model_hits_of(reply.multilingual());
@@ -171,8 +171,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
         position_(position),
         deadline_(call.deadline()),
         semantic_wanted_(request_.mode != catalogue::SearchMode::kKeyword &&
-                         !catalogue::read_trade_numbers(request_.query).certain &&
-                         catalogue::quoted_phrases(request_.query).empty()),
+                         !catalogue::read_trade_numbers(request_.query).certain),
         semantic_requested_(semantic_wanted_ && position_.semantic),
         unfiltered_requested_(request_.filters.any() && is_first_page(request_)) {}
 
@@ -245,9 +244,10 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     }
     BookPage page{.degraded = std::vector<std::string>(),
                   .corrected_query = (*filtered_.keyword)->corrected_query};
+    const bool needs_semantic = semantic_wanted_ && !(*filtered_.keyword)->by_phrase;
     catalogue::SearchLists lists = lists_of(std::move(filtered_));
     position_.semantic = lists.semantic.has_value();
-    const bool degraded = semantic_wanted_ && !(lists.semantic && lists.semantic_complete);
+    const bool degraded = needs_semantic && !(lists.semantic && lists.semantic_complete);
     if (degraded) page.degraded->push_back("semantic");
     const auto near_miss_ids = catalogue::near_misses(lists, kNearMissesMax);
     const auto offers = catalogue::rank_results(request_.mode, lists);
@@ -276,8 +276,11 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
                         std::ranges::count(lists.keyword, catalogue::Match::kRelated,
                                            &catalogue::ScoredBook::match) == 0;
     // Otherwise a loosely related book could come first, for example because it is the cheapest.
-    if (request_.sort != catalogue::Sort::kDefault && !page.matches.empty())
-      std::erase_if(ids, [&](const std::string& id) { return !page.matches.contains(id); });
+    if (request_.sort != catalogue::Sort::kDefault && !page.matches.empty()) {
+      const std::string best = ids.front();
+      std::erase_if(
+          ids, [&](const std::string& id) { return id != best && !page.matches.contains(id); });
+    }
     return ids;
   }
 
@@ -345,7 +348,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
   const catalogue::BrowseRequest request_;
   catalogue::SearchPosition position_;
   const base::Deadline deadline_;
-  const bool semantic_wanted_;       // The mode includes it and the query is no number or phrase.
+  const bool semantic_wanted_;       // The mode includes it and the query is no number.
   const bool semantic_requested_;    // Wanted, and the previous page used it too.
   const bool unfiltered_requested_;  // Also search without the filters.
   std::mutex mutex_;                 // Guards the results until all have arrived.

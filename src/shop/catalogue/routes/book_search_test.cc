@@ -188,6 +188,19 @@ TEST_F(BookSearchTest, SortsAcrossPagesAndSupportsPageNumbers) {
   EXPECT_THAT(search("q=sea&limit=100&page=1000000").ids, IsEmpty());
 }
 
+TEST_F(BookSearchTest, SortingKeepsTheBestResultEvenIfItIsRelated) {
+  EXPECT_THAT(search("q=sea&mode=semantic&sort=title").ids, ElementsAre("b", "c"));
+}
+
+TEST_F(BookSearchTest, PhraseHasRelatedBooksOnlyIfNoBookHasIt) {
+  const SearchResult phrase = search("q=%22sea%22&limit=1");
+  const SearchResult rest = search("q=%22sea%22&limit=1&cursor=" + phrase.next_cursor);
+  EXPECT_THAT(rest.ids, ElementsAre("b"));
+  EXPECT_THAT(rest.degraded, IsEmpty());
+  EXPECT_EQ(rest.next_cursor, "");
+  EXPECT_THAT(search("q=%22stories+sea%22").ids, ElementsAre("b", "c"));
+}
+
 TEST_F(BookSearchTest, IsbnSkipsSemanticSearch) {
   catalogue::Book dune = book("dune", "Dune", "Frank Herbert");
   dune.isbn13 = "9780441013593";

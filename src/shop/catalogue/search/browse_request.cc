@@ -6,10 +6,12 @@
 #include <optional>
 #include <set>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "base/bytes.h"
 #include "base/text/clean_text.h"
+#include "base/text/utf8.h"
 #include "catalogue/book_names.h"
 #include "catalogue/import/book_validation.h"
 #include "catalogue/import/text_encoding.h"
@@ -46,6 +48,13 @@ std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int
   return value;
 }
 
+std::vector<std::string> split_at_quotation_marks(const std::string& query) {
+  const char* const mark = "\"";
+  return absl::StrSplit(
+      absl::StrReplaceAll(query, {{"“", mark}, {"”", mark}, {"„", mark}, {"«", mark}, {"»", mark}}),
+      mark);
+}
+
 // Each read_* function below sets one field of `request` and returns an error message, or an empty
 // string on success.
 std::string read_query(const std::string& text, BrowseRequest& request) {
@@ -53,8 +62,12 @@ std::string read_query(const std::string& text, BrowseRequest& request) {
   std::ranges::replace(spaced, '\x1d', ' ');  // Separates the elements of a GS1 barcode.
   request.query = base::clean_text(spaced);
   const auto count = count_characters(request.query);
-  if (!count || *count < 1 || *count > kQueryCharactersMax)
-    return "Must be 1 to 200 characters of text.";
+  if (!count || *count < 1) return "Must be text of at least 1 character.";
+  if (*count <= kQueryCharactersMax) return "";
+  std::string start;
+  for (const char32_t character : base::utf8::decode(request.query).substr(0, kQueryCharactersMax))
+    base::utf8::append(character, start);
+  request.query = base::clean_text(start);
   return "";
 }
 
@@ -193,11 +206,12 @@ std::variant<BrowseRequest, BadParameter> read_browse_request(
   return request;
 }
 
+std::string without_quotation_marks(const std::string& query) {
+  return base::clean_text(absl::StrJoin(split_at_quotation_marks(query), " "));
+}
+
 std::vector<std::string> quoted_phrases(const std::string& query) {
-  const char* const mark = "\"";
-  const std::vector<std::string> parts = absl::StrSplit(
-      absl::StrReplaceAll(query, {{"“", mark}, {"”", mark}, {"„", mark}, {"«", mark}, {"»", mark}}),
-      mark);
+  const std::vector<std::string> parts = split_at_quotation_marks(query);
   std::vector<std::string> phrases;
   for (size_t i = 1; i + 1 < parts.size(); i += 2)
     if (parts[i].find_first_not_of(' ') != std::string::npos &&

@@ -36,7 +36,7 @@ struct Filters {
   friend bool operator==(const Filters&, const Filters&) = default;
 };
 
-// The maximum and default number of books per page, and the maximum query length in code points.
+// The maximum and default number of books per page, and the code points at which a query is cut.
 inline constexpr size_t kPageSizeMax = 100;
 inline constexpr size_t kPageSizeDefault = 20;
 inline constexpr size_t kQueryCharactersMax = 200;
@@ -83,6 +83,7 @@ std::string_view to_string(SearchMode mode);
 
 // Returns the parts of `query` between pairs of quotation marks.
 std::vector<std::string> quoted_phrases(const std::string& query);
+std::string without_quotation_marks(const std::string& query);
 
 // Returns a text that is equal only for requests with the same results, whatever the page.
 std::string request_key(BrowseRequest request);

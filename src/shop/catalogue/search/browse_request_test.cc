@@ -53,7 +53,6 @@ TEST(BrowseRequest, ParsesEveryParameter) {
 TEST(BrowseRequest, ErrorNamesInvalidParameter) {
   const Parameters invalid = {{"q", ""},
                               {"q", "   "},
-                              {"q", std::string(201, 'a')},
                               {"q", "a\x01"},
                               {"q", "\xff"},
                               {"mode", "fuzzy"},
@@ -104,11 +103,11 @@ TEST(BrowseRequest, PageAndCursorAreMutuallyExclusive) {
   EXPECT_EQ(bad_name({{"page", "3"}, {"cursor", "b1"}}), "page");
 }
 
-TEST(BrowseRequest, QueryLengthIsMeasuredInCharacters) {
+TEST(BrowseRequest, LongQueryIsCutBetweenCharacters) {
   std::string query;
   for (int i = 0; i < 200; ++i) query += "\u96ea";
-  EXPECT_EQ(bad_name({{"q", query}}), "");
-  EXPECT_EQ(bad_name({{"q", query + "a"}}), "q");
+  const auto read = read_browse_request(Parameters{{"q", query + "\u96ea and more"}});
+  EXPECT_EQ(std::get<BrowseRequest>(read).query, query);
 }
 
 RC_GTEST_PROP(BrowseRequest, ArbitraryValueYieldsValidRequestOrNamedError,

@@ -4,10 +4,10 @@
 #include <numeric>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "catalogue/search/filter_sql.h"
+#include "catalogue/search/qualifiers.h"
 #include "catalogue/search/rank_fusion.h"
 #include "catalogue/search/text_match.h"
 #include "catalogue/search/trade_numbers.h"
@@ -25,6 +25,15 @@ constexpr double kFullCoverage = 0.99;
 // The number of best keyword matches that rank_series() compares with the series.
 constexpr size_t kSeriesRivalsMax = 10;
 constexpr size_t kSeriesCandidatesMax = 150;  // Per lookup.
+
+// Coverage from which a book matches if its whole title is in the query. It exceeds one half, so
+// that "The Secret" does not match "the secret history".
+constexpr double kTitleInQueryCoverageMin = 0.6;
+// A lone term has no other term that confirms its correction. This similarity allows one edit, and
+// two from nine letters.
+constexpr double kLoneTermSimilarityMin = 0.8;
+// A longer query describes a book, so its numbers are not those of a title.
+constexpr ptrdiff_t kTitleWordsMax = 8;
 
 constexpr size_t kPrefixMatchesMax = 24;
 constexpr double kWordPrefixScore = 0.6, kTitleSimilarityScore = 0.2;
@@ -47,30 +56,36 @@ std::string coverage_sql() {
 // computed only for the top 30 candidates, preferring those with the terms in a short title or in
 // the authors' names.
 //
+// `has_title` is true if the query contains the main title, which ends before a subtitle or series.
+// The cheaper conditions come first.
+//
 // Many copies of one work do not displace other works, nor a supplier's titles those in stock.
 const FilteredStatement& scoring_statement() {
   static const FilteredStatement statement(R"(
-    WITH candidate AS (
-      SELECT b.book_id, b.plain_title, b.stocked, b.sales_rank, b.work_id, b.condition,
+    WITH normalized AS MATERIALIZED (SELECT catalogue.plain($6) AS query_text),
+    candidate AS (
+      SELECT b.book_id, b.title, b.language, b.plain_title, b.sort_title, b.stocked, b.sales_rank, b.work_id, b.condition,
         b.search @@ $8::tsquery AS by_author, b.search @@ $9::tsquery AS by_name, )" +
                                                coverage_sql() + R"( AS share,
         ts_rank('{0,0,1,1}', b.search, $7::tsquery) / greatest(length(b.plain_title), 1) AS titled
       FROM catalogue.book b WHERE b.search @@ $1::tsquery FILTERS LIMIT $2),
     numbered AS (
       SELECT *, work_id IS NOT NULL AND row_number() OVER (
-        PARTITION BY work_id ORDER BY stocked DESC, condition <> 'new') > 5 AS further_copy
-      FROM candidate),
+        PARTITION BY work_id ORDER BY stocked DESC, condition <> 'new') > 5 AS further_copy,
+        share >= $10 AND strpos(query_text, split_part(sort_title, ' ', 1)) > 0
+          AND strpos(' ' || query_text || ' ', ' ' || catalogue.sort_title(
+                split_part(split_part(title, ' (', 1), ':', 1), language) || ' ') > 0 AS has_title
+      FROM candidate, normalized),
     best AS (
-      SELECT *, row_number() OVER (ORDER BY share DESC, by_name DESC, further_copy, stocked DESC,
-                                   sales_rank, titled DESC, book_id) AS place
+      SELECT *, row_number() OVER (ORDER BY share DESC, by_name DESC, has_title DESC, further_copy,
+                                   stocked DESC, sales_rank, titled DESC, book_id) AS place
       FROM numbered ORDER BY place LIMIT $5)
-    SELECT book_id, share, by_author, by_name,
+    SELECT book_id, share, by_author, by_name, has_title,
       NOT stocked AND (SELECT count(*) FROM candidate) = $2 AS may_displace_stock,
       share + 0.2 * CASE WHEN place <= 30 THEN public.similarity(plain_title, query_text) ELSE 0 END
         + CASE WHEN plain_title = query_text OR by_author THEN 1 ELSE 0 END AS score
-    FROM best, (SELECT catalogue.plain($6) AS query_text OFFSET 0) normalized
-    ORDER BY score DESC, place)",
-                                           "b", 10);
+    FROM best ORDER BY score DESC, place)",
+                                           "b", 11);
   return statement;
 }
 
@@ -155,16 +170,6 @@ absl::StatusOr<KeywordSearch::Result> keep_phrases(postgres::Pool& pool,
   return result;
 }
 
-// Returns the rest of a query that starts or ends with "used", and otherwise "".
-std::string without_used(const std::string& query) {
-  for (const std::string word : {"used", "gebraucht"}) {
-    if (absl::StartsWithIgnoreCase(query, word + " ")) return query.substr(word.size() + 1);
-    if (absl::EndsWithIgnoreCase(query, " " + word))
-      return query.substr(0, query.size() - word.size() - 1);
-  }
-  return "";
-}
-
 // Converts "dune3" to "dune 3". Returns "" unless the query ends with a word and a short number.
 std::string with_volume_apart(std::string query) {
   constexpr size_t kLettersMin = 3, kDigitsMax = 3;
@@ -199,16 +204,37 @@ double total_weight(const TextMatch& match) {
 Match read_match(const postgres::Row& row, const TextMatch& match,
                  std::span<const QueryTerm> terms) {
   const double share = row.real("share");
+  if (row.boolean("has_title") && row.boolean("by_name")) return Match::kTitle;
   // "the king of" names no author, unless the stop words are part of the name.
   if (row.boolean("by_author") &&
       (share > 1 / kFullCoverage || std::ranges::none_of(terms, &QueryTerm::stop_word)))
     return Match::kAuthor;
   if (row.boolean("by_name")) return Match::kNameTerms;
-  return share >= kFullCoverage * total_weight(match) ? Match::kAllTerms : Match::kRelated;
+  if (share >= kFullCoverage * total_weight(match)) return Match::kAllTerms;
+  return row.boolean("has_title") ? Match::kTitleInQuery : Match::kRelated;
 }
 
-bool has_exact_title_or_author(const KeywordSearch::Result& result) {
-  return !result.matches.empty() && result.matches[0].score >= 1 + kFullCoverage;
+// Returns the first book with the best match, or no id and kRelated if there is no book.
+ScoredBook best_book(const KeywordSearch::Result& result) {
+  if (!result.exact_matches.empty())
+    return {result.exact_matches[0], 0,
+            result.identified > 0 ? Match::kIdentifier : Match::kSeries};
+  const auto best = std::ranges::max_element(result.matches, {}, &ScoredBook::match);
+  return best == result.matches.end() ? ScoredBook() : *best;
+}
+
+// An uncertain correction yields only related books, and only by their titles and authors.
+void demote_uncertain_correction(std::span<const QueryTerm> terms, std::vector<ScoredBook>& books) {
+  if (terms.size() != 1 || terms[0].expansions[0].similarity >= kLoneTermSimilarityMin) return;
+  std::erase_if(books, [](const ScoredBook& book) { return book.match < Match::kNameTerms; });
+  for (ScoredBook& book : books) book.match = Match::kRelated;
+}
+
+// "Dune" is no match for "dune messiah" if a title has both words.
+void demote_shorter_titles(KeywordSearch::Result& result) {
+  if (best_book(result).match < Match::kNameTerms) return;
+  for (ScoredBook& book : result.matches)
+    if (book.match == Match::kTitleInQuery) book.match = Match::kRelated;
 }
 
 }  // namespace
@@ -221,6 +247,7 @@ struct KeywordSearch::SearchContext {
   const ParsedQuery parsed;
   const std::string folded_query;
   bool may_lack_stock = false;  // A lookup reached its limit with books that have no copies.
+  std::vector<std::vector<Expansion>> substitutes = {};  // Per term; see retry_with_substitution().
 };
 
 // Scores the books that match the tsquery `candidates` and merges them into `result`, keeping the
@@ -243,7 +270,8 @@ absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
                                          context.query,
                                          match.any_term,
                                          match.author,
-                                         match.name_terms};
+                                         match.name_terms,
+                                         kTitleInQueryCoverageMin * total_weight(match)};
   FilteredStatement::add_params(context.filters, params);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              context.connection.query(scoring_statement()(context.filters),
@@ -303,7 +331,7 @@ absl::Status KeywordSearch::add_prefix_matches(SearchContext& context, Result& r
 }
 
 // Retries a possible name or title with one term replaced by a similar one. Sets
-// `result.corrected_query` if that finds a better top result.
+// `context.substitutes` if that finds a better match.
 absl::Status KeywordSearch::retry_with_substitution(SearchContext& context, Result& result) {
   if (!may_be_name(context.parsed.terms)) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -312,13 +340,9 @@ absl::Status KeywordSearch::retry_with_substitution(SearchContext& context, Resu
   const TextMatch match =
       plan_substitution_match(context.parsed.terms, alternatives, context.parsed.book_count);
   if (match.candidates.empty()) return absl::OkStatus();
-  const double before = result.matches.empty() ? 0 : result.matches[0].score;
+  const Match before = best_book(result).match;
   BOOKSTORE_RETURN_IF_ERROR(score_candidates(context, match, match.candidates, result).status());
-  if (result.matches.empty() || result.matches[0].score <= before) return absl::OkStatus();
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      result.corrected_query,
-      apply_corrections_for_book(context.connection, context.query, context.parsed.terms,
-                                 alternatives, result.matches[0].id, context.deadline));
+  if (best_book(result).match > before) context.substitutes = alternatives;
   return absl::OkStatus();
 }
 
@@ -357,45 +381,86 @@ absl::Status KeywordSearch::add_series_matches(SearchContext& context, Result& r
 }
 
 absl::StatusOr<KeywordSearch::Result> KeywordSearch::search(const std::string& query,
-                                                            Filters filters,
+                                                            const Filters& filters,
                                                             base::Deadline deadline) {
-  filters.phrases = quoted_phrases(query);
-  auto result = search_once(query, filters, deadline);
-  if (!result.ok()) return result;
-  if (!filters.phrases.empty())
-    return keep_phrases(pool_, *std::move(result), filters.phrases, deadline);
-  // The next two retries count only if they identify books by number or series.
+  Filters with_phrases = filters;
+  with_phrases.phrases = quoted_phrases(query);
+  if (with_phrases.phrases.empty()) return search_with_qualifiers(query, filters, deadline);
+  BOOKSTORE_ASSIGN_OR_RETURN(Result result, search_once(query, with_phrases, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      result, keep_phrases(pool_, std::move(result), with_phrases.phrases, deadline));
+  result.by_phrase = best_book(result).match != Match::kRelated;
+  if (result.by_phrase) return result;
+  const std::string words = without_quotation_marks(query);
+  BOOKSTORE_ASSIGN_OR_RETURN(result, search_with_qualifiers(words, filters, deadline));
+  if (result.corrected_query.empty() && best_book(result).match != Match::kRelated)
+    result.corrected_query = words;
+  return result;
+}
+
+// Ignores the qualifiers unless the whole query matches as well, as "the jungle book" does. A
+// description of a plot has no match without them either, and so costs only one search.
+absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_with_qualifiers(
+    const std::string& query, const Filters& filters, base::Deadline deadline) {
+  const QualifiedQuery split = split_qualifiers(query);
+  if (split.rest.empty()) return search_with_numbers(query, filters, deadline);
+  BOOKSTORE_ASSIGN_OR_RETURN(Result rest, search_with_numbers(split.rest, filters, deadline));
+  const Match best = best_book(rest).match;
+  if (best == Match::kRelated) return rest;
+  BOOKSTORE_ASSIGN_OR_RETURN(Result whole, search_corrected(query, filters, deadline));
+  if (best_book(whole).match >= std::min(best, Match::kTitle)) return whole;
+
+  Filters wanted = filters;
+  if (!wanted.binding) wanted.binding = split.binding;
+  if (!wanted.condition) wanted.condition = split.condition;
+  if (wanted == filters) return rest;
+  BOOKSTORE_ASSIGN_OR_RETURN(Result offers, search_with_numbers(split.rest, wanted, deadline));
+  for (const ScoredBook& book : offers.matches)
+    if (book.match >= best) offers.exact_matches.push_back(book.id);
+  rest.exact_matches = put_first(std::move(offers.exact_matches), rest.exact_matches);
+  rest.exact_matches.resize(std::min(rest.exact_matches.size(), kListDepth));
+  return rest;
+}
+
+// Retries "dune3" as "dune 3", and "1984" as "nineteen eighty four".
+absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_with_numbers(const std::string& query,
+                                                                         const Filters& filters,
+                                                                         base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(Result result, search_corrected(query, filters, deadline));
   if (const std::string apart = with_volume_apart(query);
-      !apart.empty() && result->known_term_share < 1) {
+      !apart.empty() && result.known_term_share < 1) {
     BOOKSTORE_ASSIGN_OR_RETURN(Result volumes, search_once(apart, filters, deadline));
     // Spelling correction may have found the same series. Any other exact match is an id or code.
     const auto& series = volumes.exact_matches;
     if (!series.empty() &&
-        (result->exact_matches.empty() || std::ranges::count(series, result->exact_matches[0]) > 0))
+        (result.exact_matches.empty() || std::ranges::count(series, result.exact_matches[0]) > 0))
       return volumes;
   }
-  if (!result->exact_matches.empty()) return result;
-  if (const std::string rest = without_used(query);
-      !rest.empty() && !has_exact_title_or_author(*result)) {
-    BOOKSTORE_ASSIGN_OR_RETURN(Result offers, search_once(rest, filters, deadline));
-    if (!offers.exact_matches.empty()) {
-      Filters only_used = filters;
-      only_used.condition = filters.condition.value_or(Condition::kUsed);
-      BOOKSTORE_ASSIGN_OR_RETURN(Result used, search_once(rest, only_used, deadline));
-      offers.exact_matches = put_first(std::move(used.exact_matches), offers.exact_matches);
-      offers.exact_matches.resize(std::min(offers.exact_matches.size(), kListDepth));
-      return offers;
-    }
-  }
-  if (result->has_known_term) return result;
+  const Match best = best_book(result).match;
   const std::string spelled = spell_numbers(query);
-  if (spelled.empty()) return result;
-  auto retry = search_once(spelled, filters, deadline);
-  const bool has_all =
-      retry.ok() && !retry->matches.empty() && retry->matches[0].score >= kFullCoverage;
-  if (!has_all) return result;
-  if (retry->corrected_query.empty()) retry->corrected_query = spelled;
+  if (best > Match::kTitleInQuery || spelled.empty() ||
+      std::ranges::count(query, ' ') >= kTitleWordsMax)
+    return result;
+  BOOKSTORE_ASSIGN_OR_RETURN(Result retry, search_once(spelled, filters, deadline));
+  if (best_book(retry).match < Match::kNameTerms) return result;
+  if (retry.corrected_query.empty()) retry.corrected_query = spelled;
   return retry;
+}
+
+// A term has several corrections, but the shopper sees one. Only the books that match the shown
+// query therefore count as matches, and those of the other corrections are related.
+absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_corrected(const std::string& query,
+                                                                      const Filters& filters,
+                                                                      base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(Result result, search_once(query, filters, deadline));
+  const Match best = best_book(result).match;
+  if (result.corrected_query.empty() || best == Match::kRelated || best >= Match::kSeries)
+    return result;
+  BOOKSTORE_ASSIGN_OR_RETURN(Result shown, search_once(result.corrected_query, filters, deadline));
+  if (best_book(shown).match == Match::kRelated) return result;
+  for (ScoredBook& book : result.matches) book.match = Match::kRelated;
+  for (ScoredBook& book : shown.matches) merge_match(std::move(book), result.matches);
+  return result;
 }
 
 absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::string& query,
@@ -433,15 +498,18 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
   result.has_known_term = context.parsed.has_known_term();
   result.known_term_share = context.parsed.known_term_share();
   BOOKSTORE_ASSIGN_OR_RETURN(const double coverage, add_matches(context, match, result));
+  const bool has_all_terms = coverage >= kFullCoverage * total_weight(match);
+  demote_uncertain_correction(context.parsed.terms, result.matches);
   BOOKSTORE_RETURN_IF_ERROR(add_prefix_matches(context, result));
-  // Reports spelling corrections only if some book matches all terms.
-  if (coverage >= kFullCoverage * total_weight(match)) {
-    BOOKSTORE_ASSIGN_OR_RETURN(result.corrected_query,
-                               apply_corrections(*lease, query, context.parsed.terms, deadline));
-  } else if (std::ranges::count(result.matches, Match::kTitlePrefix, &ScoredBook::match) == 0) {
+  if (!has_all_terms && best_book(result).match < Match::kTitlePrefix)
     BOOKSTORE_RETURN_IF_ERROR(retry_with_substitution(context, result));
-  }
   BOOKSTORE_RETURN_IF_ERROR(add_series_matches(context, result));
+  demote_shorter_titles(result);
+  const ScoredBook best = best_book(result);
+  if (best.match == Match::kRelated && !has_all_terms) return result;
+  BOOKSTORE_ASSIGN_OR_RETURN(result.corrected_query,
+                             correct_for_book(*lease, query, context.parsed.terms,
+                                              context.substitutes, best.id, deadline));
   return result;
 }
 

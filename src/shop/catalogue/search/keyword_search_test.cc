@@ -68,6 +68,14 @@ class KeywordSearchTest : public testing::Test {
     for (const ScoredBook& book : search(query, filters).matches) ids.push_back(book.id);
     return ids;
   }
+  // Returns the books that are not merely related, in the order of a keyword search.
+  static std::vector<std::string> matching_ids(const std::string& query) {
+    const KeywordSearch::Result result = search(query);
+    const SearchLists lists{.exact_matches = result.exact_matches, .keyword = result.matches};
+    std::vector<std::string> ids = rank_results(SearchMode::kKeyword, lists);
+    std::erase_if(ids, [&](const auto& id) { return match_of(lists, id) == Match::kRelated; });
+    return ids;
+  }
 };
 
 TEST_F(KeywordSearchTest, RefreshedVocabularyDoesNotWaitForAutovacuum) {
@@ -85,10 +93,98 @@ TEST_F(KeywordSearchTest, RefreshedVocabularyDoesNotWaitForAutovacuum) {
 TEST_F(KeywordSearchTest, EveryPhraseMustOccurAsWholeWordsInOneField) {
   const std::string phrases = R"("white whale" "moby dick" "melville" "the" "the" "!" )";
   EXPECT_THAT(search_ids(phrases + R"("the oceans")"), ElementsAre("whale"));
+  EXPECT_TRUE(search(phrases + R"("the oceans")").by_phrase);
   for (const char* absent : {R"("the ocean")", R"("whale herman")", R"("an")"})
-    EXPECT_THAT(search_ids(phrases + absent), IsEmpty()) << absent;
+    EXPECT_FALSE(search(phrases + absent).by_phrase) << absent;
   EXPECT_THAT(search_ids(R"("哈拉的" "desert")"), ElementsAre("sahara"));
   EXPECT_THAT(quoted_phrases(R"("a""b""a")"), ElementsAre("a", "b"));
+}
+
+TEST_F(KeywordSearchTest, PhraseWithoutAResultFallsBackToItsWordsAndSaysSo) {
+  EXPECT_THAT(matching_ids(R"("whale herman")"), ElementsAre("whale"));
+  EXPECT_EQ(search(R"("whale herman")").corrected_query, "whale herman");
+  EXPECT_EQ(search("“moby dyck”").corrected_query, "moby dick");
+  EXPECT_EQ(search(R"("moby dick")").corrected_query, "");
+}
+
+TEST_F(KeywordSearchTest, TitleOrAuthorMatchesBesideAQualifier) {
+  put({book("chance", "Reading", "Ann Moss", "en", "essays", "A book on Dune and on Camus.")});
+  for (const std::string qualifier : {"book", "Novel", "(paperback)", "audiobook", "Bücher"}) {
+    EXPECT_EQ(matching_ids("dune " + qualifier).at(0), "dune") << qualifier;
+    EXPECT_EQ(matching_ids(qualifier + " by camus").at(0), "stranger") << qualifier;
+    EXPECT_THAT(matching_ids("ernest hemingway " + qualifier), ElementsAre("sea")) << qualifier;
+    EXPECT_THAT(matching_ids("ernest nobody " + qualifier), IsEmpty()) << qualifier;
+  }
+}
+
+TEST_F(KeywordSearchTest, QualifierThatIsPartOfATitleIsRequired) {
+  put({book("kipling", "The Jungle Book", "Rudyard Kipling", "en", "tales", ""),
+       book("sinclair", "The Jungle", "Upton Sinclair", "en", "labour", "")});
+  EXPECT_THAT(matching_ids("the jungle book"), ElementsAre("kipling"));
+  EXPECT_THAT(matching_ids("the jungle paperback"), ElementsAre("sinclair", "kipling"));
+}
+
+TEST_F(KeywordSearchTest, OffersWithTheNamedBindingComeFirst) {
+  std::vector<Book> books = {book("a-soft", "Tides", "Ida Falk", "en", "nature", ""),
+                             book("b-hard", "Tides", "Ida Falk", "en", "nature", "")};
+  books[0].binding = Binding::kPaperback;
+  books[1].binding = Binding::kHardcover;
+  put(books);
+  EXPECT_THAT(matching_ids("tides hardback"), ElementsAre("b-hard", "a-soft"));
+  EXPECT_THAT(matching_ids("falk paperback"), ElementsAre("a-soft", "b-hard"));
+}
+
+TEST_F(KeywordSearchTest, WholeTitleMatchesIfItIsMostOfTheQuery) {
+  put({book("winter", "Winter Harbour Lights: A Memoir", "Uma Roy", "en", "memoir", ""),
+       book("secret", "The Secret", "Lev Orn", "en", "advice", "")});
+  EXPECT_THAT(matching_ids("winter harbour lights desert"), ElementsAre("winter"));
+  EXPECT_THAT(matching_ids("the secret desert"), IsEmpty());
+  put({book("sequel", "Winter Harbour Lights in the Desert", "Uma Roy", "en", "memoir", "")});
+  EXPECT_THAT(matching_ids("winter harbour lights desert"), ElementsAre("sequel"));
+}
+
+TEST_F(KeywordSearchTest, TitleOfStopWordsPrecedesTheAuthorsOtherBooks) {
+  std::vector<Book> books = {book("z", "It", "Uma Roy", "en", "horror", "")};
+  for (size_t i = 0; i < 2 * kListDepth; ++i)
+    books.push_back(book("other-" + std::to_string(i), "Ebb", "Uma Roy", "en", "horror", ""));
+  put(books);
+  EXPECT_EQ(matching_ids("it by uma roy").at(0), "z");
+}
+
+TEST_F(KeywordSearchTest, StopWordsDoNotCountTowardsTheLimitOnTerms) {
+  EXPECT_THAT(matching_ids("it is about a very few of those who were there with him when he was "
+                           "after a marlin"),
+              ElementsAre("sea"));
+}
+
+TEST_F(KeywordSearchTest, CorrectionIsAWordOfTheBookAndNotItsStem) {
+  put({book("lamp", "Keeper", "Charles Dickens", "en", "tales", "A terrible lighthouse.")});
+  EXPECT_EQ(search("lighthuse").corrected_query, "lighthouse");
+  EXPECT_EQ(search("teribl keeper").corrected_query, "terrible keeper");
+}
+
+TEST_F(KeywordSearchTest, UncertainCorrectionOfALoneTermIsNoMatch) {
+  put({book("lamp", "Keeper", "Uma Jackson", "en", "tales", "They build a tower.")});
+  EXPECT_THAT(search_ids("bujold"), IsEmpty());
+  EXPECT_THAT(search_ids("jameson"), ElementsAre("lamp"));
+  EXPECT_THAT(matching_ids("jameson"), IsEmpty());
+  EXPECT_EQ(search("jameson").corrected_query, "jackson");
+  EXPECT_THAT(matching_ids("uma jameson"), ElementsAre("lamp"));
+  EXPECT_THAT(matching_ids("jakson"), ElementsAre("lamp"));
+}
+
+TEST_F(KeywordSearchTest, OnlyTheShownCorrectionHasMatches) {
+  put({book("hobbit", "The Hobbit", "Uma Roy", "en", "tales", ""),
+       book("habit", "A Good Habit", "Lev Orn", "en", "advice", "")});
+  EXPECT_EQ(search("the hobit").corrected_query, "the hobbit");
+  EXPECT_THAT(matching_ids("the hobit"), ElementsAre("hobbit"));
+  EXPECT_THAT(search_ids("the hobit"), Contains("habit"));
+}
+
+TEST_F(KeywordSearchTest, NumberIsSpelledOutBesideKnownTerms) {
+  put({book("years", "One Hundred Years of Rain", "Uma Roy", "en", "tales", "")});
+  EXPECT_THAT(matching_ids("100 years of rain"), ElementsAre("years"));
+  EXPECT_EQ(search("100 years of rain").corrected_query, "one hundred years of rain");
 }
 
 TEST_F(KeywordSearchTest, IsbnInAnyNotationMatchesOnlyItsBook) {

@@ -169,7 +169,7 @@ std::vector<std::string> near_misses(const SearchLists& lists, size_t limit) {
 
 namespace {
 
-constexpr uint8_t kVersion = 3;  // Version of the cursor format and of the ranking.
+constexpr uint8_t kVersion = 4;  // Version of the cursor format and of the ranking.
 
 uint64_t fingerprint(const BrowseRequest& request) {
   base::ByteWriter writer;

@@ -22,13 +22,14 @@ inline constexpr size_t kResultsMax = 3 * kListDepth;
 
 // How a book matches a query, from worst to best.
 enum class Match {
-  kRelated,      // By meaning, or by only some of the terms.
-  kWordPrefix,   // Title and authors have all terms if the last is taken as a prefix.
-  kAllTerms,     // In any field.
-  kNameTerms,    // In the title and the authors.
-  kTitlePrefix,  // The title starts with the query.
+  kRelated,       // By meaning, or by only some of the terms.
+  kTitleInQuery,  // The query has the whole title, and other terms that the book lacks.
+  kWordPrefix,    // Title and authors have all terms if the last is taken as a prefix.
+  kAllTerms,      // In any field.
+  kNameTerms,     // In the title and the authors.
+  kTitlePrefix,   // The title starts with the query.
   kAuthor,
-  kTitle,
+  kTitle,  // The query is the whole title, with or without words of the series and the authors.
   kSeries,
   kIdentifier
 };

@@ -20,18 +20,18 @@ constexpr char kNearWords[] = R"(
   WHERE (w.word OPERATOR(public.%) a.word OR w.sound = public.dmetaphone(a.word))
     AND w.word !~ '^@' )";
 
-// Tokenizes the query ($1, at most $3 terms) and expands each term to the vocabulary words that
-// equal it or one of its stems. A term without such a match expands to words with similar spelling;
-// if it is the last term, which may be incomplete, it also expands to words that start with it. The
-// query's language is detected as the one with the most stop words among its short terms, with
-// English winning ties. Other transliterations of a surname (catalogue.name_key()) are added for an
-// unknown term, and for a known one with a Slavic ending. In them, "j" may also be a fricative.
+// Tokenizes the query ($1, up to its $3th term that is no stop word) and expands each term to the
+// vocabulary words that equal it or one of its stems. A term without such a match expands to words
+// with similar spelling; if it is the last term, which may be incomplete, it also expands to words
+// that start with it. The query's language is detected as the one with the most stop words among
+// its short terms, with English winning ties. Other transliterations of a surname
+// (catalogue.name_key()) are added for an unknown term, and for a known one with a Slavic ending.
+// In them, "j" may also be a fricative.
 constexpr postgres::JoinedStatement kExpandQuery{
     "WITH term AS MATERIALIZED ("
     " SELECT lexeme AS word, positions[1] AS place "
     " FROM unnest(CASE WHEN $1 ~ '[\\u0e00-\\U0003ffff]' THEN catalogue.query_words($1) "
-    "  ELSE to_tsvector('pg_catalog.simple', catalogue.plain($1)) END) "
-    " ORDER BY place LIMIT $3), "
+    "  ELSE to_tsvector('pg_catalog.simple', catalogue.plain($1)) END)), "
     "detected AS MATERIALIZED ("
     " SELECT catalogue.text_configuration($2) AS wanted, ("
     "  SELECT stems FROM unnest("
@@ -42,11 +42,14 @@ constexpr postgres::JoinedStatement kExpandQuery{
     "  ORDER BY (SELECT count(*) FROM term a "
     "   WHERE length(a.word) < 6 AND ts_lexize(dictionary, a.word) = '{}') DESC, place "
     "  LIMIT 1) AS stems), "
+    "counted AS ("
+    " SELECT *, count(*) FILTER (WHERE detected <> '{}') OVER (ORDER BY place) AS significant "
+    " FROM (SELECT a.*, s.wanted, tsvector_to_array(to_tsvector(s.stems, a.word)) AS detected "
+    "  FROM term a CROSS JOIN detected s OFFSET 0) each), "
     "stemmed AS MATERIALIZED ("
-    " SELECT a.word, a.place, tsvector_to_array(to_tsvector(s.stems, a.word)) AS detected, "
-    "  tsvector_to_array(to_tsvector('pg_catalog.english', a.word)) "
-    "   || tsvector_to_array(to_tsvector(s.wanted, a.word)) AS others "
-    " FROM term a CROSS JOIN detected s), "
+    " SELECT word, place, detected, tsvector_to_array(to_tsvector('pg_catalog.english', word)) "
+    "   || tsvector_to_array(to_tsvector(wanted, word)) AS others "
+    " FROM counted WHERE significant <= $3), "
     "known AS MATERIALIZED ("
     " SELECT a.word AS term, w.word, w.books FROM stemmed a, catalogue.word w "
     " WHERE w.word COLLATE \"C\" = ANY(a.word || a.detected || a.others)) "
@@ -100,11 +103,23 @@ constexpr postgres::JoinedStatement kFindAlternatives{
     " ORDER BY sounds DESC, similarity DESC, w.books DESC, w.word LIMIT 16) near "
     "ORDER BY a.place"};
 
-constexpr postgres::Statement kCorrectionsForBook{
-    "SELECT pair.term, pair.correction FROM catalogue.book b, "
-    " unnest($2::text[], $3::text[]) WITH ORDINALITY AS pair(term, correction, place) "
-    "WHERE b.book_id = $1 AND b.search @@ (quote_literal(pair.correction) || ':AB')::tsquery "
-    " AND NOT b.search @@ (quote_literal(pair.term) || ':AB')::tsquery ORDER BY pair.place"};
+// Returns the word of the book $1 that each term ($2) stands for: its first correction ($3) that
+// the book has with the weights $4. A correction may be a stem, which shoppers must not see.
+constexpr postgres::Statement kCorrectionsForBook{R"(
+  SELECT DISTINCT ON (pair.term) pair.term, own.word AS correction
+  FROM catalogue.book b,
+    string_to_table(catalogue.plain(array_to_string(
+      ARRAY[title, subtitle, series] || other_titles || authors || contributor_names || subjects
+        || ARRAY[publisher, description, binding, condition_note], ' ')), ' ')
+      WITH ORDINALITY AS own(word, place),
+    unnest($2::text[], $3::text[]) WITH ORDINALITY AS pair(term, correction, place)
+  WHERE b.book_id = $1 AND left(own.word, 1) = left(pair.correction, 1)
+    AND ($4 = '' OR b.search @@ (quote_literal(pair.correction) || $4)::tsquery)
+    AND NOT b.search @@ (quote_literal(pair.term) || $4)::tsquery
+    AND (own.word = pair.correction OR pair.correction = ANY(tsvector_to_array(
+      to_tsvector('pg_catalog.english', own.word)
+        || to_tsvector(catalogue.text_configuration(b.language), own.word))))
+  ORDER BY pair.term, pair.place, own.word = pair.correction DESC, own.place)"};
 
 constexpr size_t kCorrectionsMax = 3;   // Corrections kept per unknown term.
 constexpr size_t kAlternativesMax = 8;  // Alternatives tried per term of a name or title.
@@ -240,30 +255,24 @@ absl::StatusOr<std::vector<std::vector<Expansion>>> find_alternatives(
   return alternatives;
 }
 
-absl::StatusOr<std::string> apply_corrections(postgres::Connection& connection,
-                                              const std::string& query,
-                                              const std::vector<QueryTerm>& terms,
-                                              base::Deadline deadline) {
-  std::map<std::string, std::string> corrections;
-  for (const QueryTerm& word : terms)
-    if (word.expansions[0].similarity < 1) corrections[word.text] = word.expansions[0].word;
-  return replace_terms(connection, query, corrections, deadline);
-}
-
-absl::StatusOr<std::string> apply_corrections_for_book(
-    postgres::Connection& connection, const std::string& query, const std::vector<QueryTerm>& terms,
-    const std::vector<std::vector<Expansion>>& alternatives, const std::string& book_id,
-    base::Deadline deadline) {
-  std::vector<std::string> texts, expansions;
-  for (size_t i = 0; i < alternatives.size(); ++i) {
-    for (const Expansion& expansion : alternatives[i]) {
+absl::StatusOr<std::string> correct_for_book(postgres::Connection& connection,
+                                             const std::string& query,
+                                             const std::vector<QueryTerm>& terms,
+                                             const std::vector<std::vector<Expansion>>& substitutes,
+                                             const std::string& book_id, base::Deadline deadline) {
+  std::vector<std::string> texts, candidates;
+  for (size_t i = 0; i < terms.size(); ++i) {
+    if (substitutes.empty() && terms[i].expansions[0].similarity == 1) continue;
+    for (const Expansion& expansion : substitutes.empty() ? terms[i].expansions : substitutes[i]) {
       texts.push_back(terms[i].text);
-      expansions.push_back(expansion.word);
+      candidates.push_back(expansion.word);
     }
   }
+  if (texts.empty()) return "";
+  const std::string weights = substitutes.empty() ? "" : ":AB";
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
-      connection.query(kCorrectionsForBook, {book_id, texts, expansions}, deadline));
+      connection.query(kCorrectionsForBook, {book_id, texts, candidates, weights}, deadline));
   std::map<std::string, std::string> corrections;
   BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     corrections.emplace(row.text("term"), row.text("correction"));

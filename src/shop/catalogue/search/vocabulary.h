@@ -34,7 +34,7 @@ struct ParsedQuery {
 
 // Adds the statements that tokenize and expand `query` to `batch`, and returns the index of their
 // first result. `language` is a language code, or empty for English. Uses at most `terms_max`
-// terms.
+// terms that are not stop words.
 size_t add_query_expansion(postgres::Batch& batch, const std::string& query,
                            const std::string& language, size_t terms_max);
 // Parses the results of add_query_expansion(). `first_index` is the index that it returned.
@@ -46,17 +46,14 @@ absl::StatusOr<ParsedQuery> read_query_expansion(const std::vector<postgres::Res
 absl::StatusOr<std::vector<std::vector<Expansion>>> find_alternatives(
     postgres::Connection& connection, const std::vector<QueryTerm>& terms, base::Deadline deadline);
 
-// Returns `query` with each misspelled term replaced by its best correction, in lower case without
-// accents. Returns an empty string if no term was corrected.
-absl::StatusOr<std::string> apply_corrections(postgres::Connection& connection,
-                                              const std::string& query,
-                                              const std::vector<QueryTerm>& terms,
-                                              base::Deadline deadline);
-// Like apply_corrections(), but replaces a term with the first of its `alternatives` that occurs in
-// the title or authors of `book_id`, provided that the term itself does not occur there.
-absl::StatusOr<std::string> apply_corrections_for_book(
-    postgres::Connection& connection, const std::string& query, const std::vector<QueryTerm>& terms,
-    const std::vector<std::vector<Expansion>>& alternatives, const std::string& book_id,
-    base::Deadline deadline);
+// Returns `query`, in lower case without accents, with each misspelled term replaced by the word of
+// `book_id` that it was corrected to. Returns an empty string if no term is replaced. `substitutes`
+// is empty or the result of find_alternatives(). In the latter case, any term that is not in the
+// title or the authors is replaced by a substitute that is.
+absl::StatusOr<std::string> correct_for_book(postgres::Connection& connection,
+                                             const std::string& query,
+                                             const std::vector<QueryTerm>& terms,
+                                             const std::vector<std::vector<Expansion>>& substitutes,
+                                             const std::string& book_id, base::Deadline deadline);
 
 }  // namespace bookstore::catalogue

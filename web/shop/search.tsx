@@ -3,7 +3,7 @@
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'react';
 import { readBooks, type BookPage } from './api';
 import { ActiveFilters, Filters } from './filters';
-import { formatResultCount, useBooks } from './search_results';
+import { describeResults, formatResultCount, useBooks } from './search_results';
 import { t } from './messages';
 import { Highlights } from './home';
 import { EmptyResults } from './empty_results';
@@ -41,10 +41,11 @@ function useSearchText(q: string, paused: boolean) {
 
 function SearchBox({
   page,
+  pageQuery,
   offline,
   onEnter,
   ...queryProps
-}: QueryProps & { page?: BookPage; offline: boolean; onEnter: () => void }) {
+}: QueryProps & { page?: BookPage; pageQuery: string; offline: boolean; onEnter: () => void }) {
   // Text that an input method is still composing is not a query yet. On-screen keyboards are exempt,
   // because they compose every word in every script.
   const [composing, setComposing] = useState(false);
@@ -53,11 +54,7 @@ function SearchBox({
     composing && !matchMedia('(pointer: coarse)').matches,
   );
   const id = useId();
-  const count =
-    page &&
-    (page.did_you_mean
-      ? t('search.count_for', { books: formatResultCount(page), query: page.did_you_mean })
-      : formatResultCount(page));
+  const count = page && describeResults(page, pageQuery);
   const offlineText = t(page ? 'search.offline_previous' : 'shop.offline');
   return (
     <form
@@ -207,7 +204,7 @@ export function Search() {
   }, [isHome]); // Without the highlights, the list moves to the top.
   return (
     <main id="main" className="home" tabIndex={-1}>
-      <SearchBox page={page} offline={offline} {...queryProps} onEnter={() => books.current?.focus()} />
+      <SearchBox page={page} pageQuery={pageQuery} offline={offline} {...queryProps} onEnter={() => books.current?.focus()} />
       {isHome && <Highlights />}
       <Filters page={page} {...queryProps} />
       <section id="books" ref={books} aria-labelledby="books-title" tabIndex={-1}>

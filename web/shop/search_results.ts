@@ -139,3 +139,12 @@ export function formatResultCount({
   if (more_matches || (matches === undefined && next_cursor)) return t('search.count_more_than', { count });
   return t(approximate && next_cursor ? 'search.count_about' : 'search.count', { count });
 }
+
+// Returns the count, and says so if the results are not those of the typed words. `pageQuery` is the
+// query string for which `page` was read.
+export function describeResults(page: BookPage, pageQuery: string): string {
+  const books = formatResultCount(page);
+  if (!page.did_you_mean || !page.items.length) return books;
+  const typed = new URLSearchParams(pageQuery).get('q') ?? '';
+  return t('search.count_for', { typed, books, query: page.did_you_mean });
+}

@@ -40,7 +40,8 @@ add_library(bench STATIC
   cluster/submit_request.cc
   embedding/embedding_bench.cc embedding/embedding_peer.cc embedding/embedding_texts.cc
   recommend/recommend_bench.cc
-  search/crossover_bench.cc search/quality_bench.cc search/search_bench.cc search/searcher.cc)
+  search/crossover_bench.cc search/quality_bench.cc search/search_bench.cc search/searcher.cc
+  search/shop_search.cc)
 target_link_libraries(bench PUBLIC bench_load bench_studies bench_etcd_api checkout contracts)
 # Several benchmarks define file-local types with the same name, which a unity build would merge.
 set_target_properties(bench PROPERTIES UNITY_BUILD OFF)

@@ -257,6 +257,8 @@ void add_bench_search(CLI::App& bench, const ExitCode& exit_code) {
   add_state_option(*command, options->state);
   command->add_option("--database", options->database, "libpq URL of the database to search")
       ->type_name("URL");
+  command->add_option("--url", options->url, "address of the shop; required with --database")
+      ->type_name("URL");
   command
       ->add_option("--queries", options->queries,
                    "labelled queries (repeatable; default: bench/search/queries.tsv)")
@@ -287,8 +289,7 @@ void add_bench_search(CLI::App& bench, const ExitCode& exit_code) {
   command->add_flag("--json", options->as_json, "print JSON");
   command->callback([=] { *exit_code = bench_search(*options); });
   command->footer(
-      "Searches the catalogue of a running platform, and prints nDCG@10 of the shop's search "
-      "beside\n"
+      "Searches a running platform through GET /v1/books, and prints its nDCG@10 beside that of\n"
       "keyword search alone and each model alone. After 'up --multilingual' it includes that "
       "model.\n"
       "Each line of a query file has three fields, separated by tabs: a kind, the query, and "

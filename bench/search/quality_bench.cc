@@ -18,25 +18,25 @@ namespace {
 
 constexpr size_t kDepth = 10;
 constexpr size_t kResamples = 2'000;
+constexpr int kTriesMax = 3;
 
-// The methods from kMultilingualModel on need that model.
-enum Method : size_t { kKeywords, kDefaultModel, kHybrid, kMultilingualModel, kHybridMultilingual };
-struct MethodName {
+struct Method {
   const char* key;  // In JSON.
   const char* label;
 };
-constexpr MethodName kMethods[] = {{"keywords", "keywords alone"},
-                                   {"default_model", "default model alone"},
-                                   {"hybrid", "shop"},
-                                   {"multilingual_model", "multilingual model alone"},
-                                   {"hybrid_multilingual", "shop, multilingual"}};
+// The last one needs the multilingual model.
+constexpr Method kMethods[] = {{"hybrid", "shop"},
+                               {"keywords", "keywords alone"},
+                               {"default_model", "default model alone"},
+                               {"multilingual_model", "multilingual model alone"}};
+constexpr size_t kShop = 0;
 
 // What one method returned for one query.
 struct Outcome {
   std::vector<std::string> books;
   std::optional<double> top_similarity = std::nullopt;  // Only for a model alone.
 };
-using Outcomes = std::vector<Outcome>;  // Indexed by Method.
+using Outcomes = std::vector<Outcome>;  // In the order of kMethods.
 
 // A model alone returns its nearest books, without thresholds.
 Outcome nearest_books(const catalogue::ModelHits& model) {
@@ -45,19 +45,29 @@ Outcome nearest_books(const catalogue::ModelHits& model) {
   return outcome;
 }
 
-absl::StatusOr<Outcomes> run_methods(Searcher& searcher, const std::string& query) {
-  const auto search = [&](suggestions::ServedModel& model) {
-    return searcher.semantic_hits(model, model.encode_query(query));
-  };
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto lists, searcher.keyword_lists(query));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto hits, search(searcher.default_model()));
-  Outcomes outcomes = {{catalogue::rank_results(catalogue::SearchMode::kKeyword, lists)},
-                       nearest_books(hits),
-                       {hybrid_results(query, lists, hits, std::nullopt)}};
-  if (searcher.multilingual_model() == nullptr) return outcomes;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto multilingual, search(*searcher.multilingual_model()));
-  outcomes.push_back(nearest_books(multilingual));
-  outcomes.push_back({hybrid_results(query, lists, hits, multilingual)});
+// A degraded response is repeated, because a busy host can delay a single semantic search.
+absl::StatusOr<Outcome> shop_results(ShopSearch& shop, const std::string& query,
+                                     catalogue::SearchMode mode) {
+  for (int tries = 0; tries < kTriesMax; ++tries) {
+    BOOKSTORE_ASSIGN_OR_RETURN(auto result, shop.search(query, mode));
+    if (!result.degraded) return Outcome{std::move(result.books)};
+  }
+  return absl::UnavailableError(
+      "the shop's semantic search is degraded; './bookstore status' shows the reason");
+}
+
+absl::StatusOr<Outcomes> run_methods(Searcher& searcher, ShopSearch& shop,
+                                     const std::string& query) {
+  Outcomes outcomes;
+  for (const auto mode : {catalogue::SearchMode::kHybrid, catalogue::SearchMode::kKeyword}) {
+    BOOKSTORE_ASSIGN_OR_RETURN(outcomes.emplace_back(), shop_results(shop, query, mode));
+  }
+  for (auto* const model : {&searcher.default_model(), searcher.multilingual_model()}) {
+    if (model == nullptr) continue;
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto hits,
+                               searcher.semantic_hits(*model, model->encode_query(query)));
+    outcomes.push_back(nearest_books(hits));
+  }
   return outcomes;
 }
 
@@ -104,16 +114,14 @@ class FileReport {
     std::vector<std::string> header = {"nDCG@10", "queries"};
     for (size_t method = 0; method < method_count(); ++method)
       header.push_back(kMethods[method].label);
-    header.push_back("95 % interval");
+    header.push_back("shop, 95 % interval");
     std::vector<std::vector<terminal::Cell>> rows;
     for (const QueryGroup& group : groups_) {
       rows.push_back({{group.name}, {std::to_string(group.members.size())}});
-      learning::Interval last;
-      for (size_t method = 0; method < method_count(); ++method) {
-        last = mean(ndcg, group, method);
-        rows.back().push_back({absl::StrFormat("%.3f", last.mean)});
-      }
-      rows.back().push_back({absl::StrFormat("%.2f-%.2f", last.low, last.high)});
+      for (size_t method = 0; method < method_count(); ++method)
+        rows.back().push_back({absl::StrFormat("%.3f", mean(ndcg, group, method).mean)});
+      const learning::Interval shop = mean(ndcg, group, kShop);
+      rows.back().push_back({absl::StrFormat("%.2f-%.2f", shop.low, shop.high)});
     }
     if (!rows.empty()) {
       console.table(header, rows);
@@ -136,8 +144,8 @@ class FileReport {
                          foreign == groups_.end() ? "" : "foreign "),
          {}});
     for (size_t method = 0; method < method_count(); ++method) {
-      chart.groups.back().bars.push_back({kMethods[method].label, mean(ndcg, group, method).mean,
-                                          method == kHybrid || method == kHybridMultilingual});
+      chart.groups.back().bars.push_back(
+          {kMethods[method].label, mean(ndcg, group, method).mean, method == kShop});
     }
   }
 
@@ -209,13 +217,14 @@ absl::Status check_books_exist(Searcher& searcher, const QueryFile& file) {
   return status.ok() ? status : base::annotate(status, file.path.string());
 }
 
-absl::StatusOr<std::vector<Outcomes>> run_queries(Searcher& searcher, const QueryFile& file) {
+absl::StatusOr<std::vector<Outcomes>> run_queries(Searcher& searcher, ShopSearch& shop,
+                                                  const QueryFile& file) {
   terminal::Console console(stderr);
   const base::Clock& clock = searcher.pool().clock();
   const base::SteadyMs started_ms = clock.steady_ms();
   std::vector<Outcomes> outcomes;
   for (const LabelledQuery& query : file.queries) {
-    BOOKSTORE_ASSIGN_OR_RETURN(outcomes.emplace_back(), run_methods(searcher, query.text));
+    BOOKSTORE_ASSIGN_OR_RETURN(outcomes.emplace_back(), run_methods(searcher, shop, query.text));
     console.progress(
         {"queries", outcomes.size(), file.queries.size(), clock.steady_ms() - started_ms});
   }
@@ -225,14 +234,14 @@ absl::StatusOr<std::vector<Outcomes>> run_queries(Searcher& searcher, const Quer
 
 }  // namespace
 
-absl::Status bench_quality(Searcher& searcher, const std::vector<QueryFile>& files,
-                           const BenchSearchOptions& options) {
+absl::Status bench_quality(Searcher& searcher, ShopSearch& shop,
+                           const std::vector<QueryFile>& files, const BenchSearchOptions& options) {
   for (const QueryFile& file : files) BOOKSTORE_RETURN_IF_ERROR(check_books_exist(searcher, file));
   terminal::Console console(stdout);
   learning::BarChart chart{.title = "Search quality (nDCG@10)"};
   json::Array reports;
   for (const QueryFile& file : files) {
-    BOOKSTORE_ASSIGN_OR_RETURN(auto outcomes, run_queries(searcher, file));
+    BOOKSTORE_ASSIGN_OR_RETURN(auto outcomes, run_queries(searcher, shop, file));
     const FileReport report(file, std::move(outcomes), options.seed);
     report.add_to(chart);
     if (options.as_json)

@@ -1,6 +1,7 @@
 #include "bench/search/search_bench.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <functional>
@@ -115,9 +116,15 @@ absl::StatusOr<json::Object> measure_recall(Searcher& searcher,
   return json::Object{{"recall10", mean}, {"incomplete_results", incomplete_results}};
 }
 
+using RunQuery = std::function<absl::Status(ShopSearch&, const SampledQuery&)>;
+
 // Runs a closed-loop load test: each client sends its next query when the previous one completes.
 absl::StatusOr<LatencyHistogram> run_load(const BenchSearchOptions& options,
-                                          const std::function<absl::Status(size_t)>& run_query) {
+                                          const std::vector<SampledQuery>& samples,
+                                          const RunQuery& run_query) {
+  ShopSearch warm_up(options.url);
+  for (const SampledQuery& sampled : samples)
+    BOOKSTORE_RETURN_IF_ERROR(run_query(warm_up, sampled));
   std::vector<std::vector<int64_t>> latencies_us(static_cast<size_t>(options.clients));
   std::vector<absl::Status> failures(latencies_us.size());
   std::vector<std::thread> clients;
@@ -125,9 +132,10 @@ absl::StatusOr<LatencyHistogram> run_load(const BenchSearchOptions& options,
   clients.reserve(latencies_us.size());
   for (size_t client = 0; client < latencies_us.size(); ++client) {
     clients.emplace_back([&, client] {
+      ShopSearch shop(options.url);
       for (size_t i = client * 31; std::chrono::steady_clock::now() < end; ++i) {
         const auto started = std::chrono::steady_clock::now();
-        if (absl::Status status = run_query(i); !status.ok()) {
+        if (absl::Status status = run_query(shop, samples[i % samples.size()]); !status.ok()) {
           failures[client] = std::move(status);
           return;
         }
@@ -144,14 +152,6 @@ absl::StatusOr<LatencyHistogram> run_load(const BenchSearchOptions& options,
     for (const int64_t duration_us : latencies_us[i]) all.record(duration_us);
   }
   return all;
-}
-
-absl::StatusOr<std::vector<std::string>> hybrid_search(Searcher& searcher,
-                                                       const SampledQuery& sampled) {
-  BOOKSTORE_ASSIGN_OR_RETURN(auto lists, searcher.keyword_lists(sampled.query));
-  BOOKSTORE_ASSIGN_OR_RETURN(auto hits,
-                             searcher.semantic_hits(searcher.default_model(), sampled.vector));
-  return hybrid_results(sampled.query, std::move(lists), std::move(hits), std::nullopt);
 }
 
 // Implements `--scale`: measures recall per filter selectivity, then latency and throughput.
@@ -171,13 +171,8 @@ absl::Status measure_scale(Searcher& searcher, const BenchSearchOptions& options
   }
   if (!options.as_json) console.table({"filter", "recall@10", "incomplete results"}, rows);
   rows.clear();
-  const auto run =
-      [&](const std::string& name,
-          const std::function<absl::Status(const SampledQuery&)>& run_query) -> absl::Status {
-    const auto run_sample = [&](size_t i) { return run_query(samples[i % samples.size()]); };
-    for (size_t i = 0; i < samples.size(); ++i)
-      BOOKSTORE_RETURN_IF_ERROR(run_sample(i));  // Warm-up.
-    BOOKSTORE_ASSIGN_OR_RETURN(const LatencyHistogram histogram, run_load(options, run_sample));
+  const auto run = [&](const std::string& name, const RunQuery& run_query) -> absl::Status {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto histogram, run_load(options, samples, run_query));
     const auto ms = [&](double share) {
       return static_cast<double>(histogram.quantile_us(share)) / 1'000.0;
     };
@@ -189,22 +184,28 @@ absl::Status measure_scale(Searcher& searcher, const BenchSearchOptions& options
     loads[name] = json::Object{{"p50_ms", ms(0.5)}, {"p99_ms", ms(0.99)}, {"per_s", per_s}};
     return absl::OkStatus();
   };
-  BOOKSTORE_RETURN_IF_ERROR(run("semantic, 10 nearest", [&](const SampledQuery& sampled) {
+  BOOKSTORE_RETURN_IF_ERROR(run("semantic, 10 nearest", [&](ShopSearch&, const auto& sampled) {
     return searcher.semantic_hits(model, sampled.vector, kDepth).status();
   }));
-  BOOKSTORE_RETURN_IF_ERROR(run("keyword", [&](const SampledQuery& sampled) {
-    return searcher.keyword_lists(sampled.query).status();
-  }));
-  BOOKSTORE_RETURN_IF_ERROR(run("hybrid, 50 of each", [&](const SampledQuery& sampled) {
-    return hybrid_search(searcher, sampled).status();
-  }));
+  std::atomic<int64_t> degraded = 0;
+  for (const auto mode : {catalogue::SearchMode::kKeyword, catalogue::SearchMode::kHybrid}) {
+    const auto search = [&](ShopSearch& shop, const SampledQuery& sampled) {
+      const auto result = shop.search(sampled.query, mode);
+      degraded += result.ok() && result->degraded;
+      return result.status();
+    };
+    BOOKSTORE_RETURN_IF_ERROR(run(std::string(to_string(mode)), search));
+  }
   if (!options.as_json) {
     console.table({"load", "p50", "p99", "throughput"}, rows);
-    console.line(std::to_string(options.clients) +
-                 " clients, one query in flight each; query embedding time excluded");
+    console.line(absl::StrFormat(
+        "%d clients, one query in flight each. The first row measures only the database, and the "
+        "others GET /v1/books. %d responses were degraded.",
+        options.clients, degraded.load()));
     return absl::OkStatus();
   }
   std::puts(json::write(json::Object{{"clients", options.clients},
+                                     {"degraded", degraded.load()},
                                      {"indexed", model.vectors().indexed()},
                                      {"recall", std::move(recalls)},
                                      {"load", std::move(loads)}})
@@ -235,14 +236,18 @@ absl::StatusOr<std::vector<QueryFile>> read_query_files(std::vector<std::filesys
   return files;
 }
 
-absl::Status run_bench(const BenchSearchOptions& options) {
+absl::Status run_bench(BenchSearchOptions options) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto files, read_query_files(options.queries));
   platform::Endpoints platform;
   platform.database = options.database;
   if (options.database.empty()) {
     BOOKSTORE_ASSIGN_OR_RETURN(platform,
                                platform::running_endpoints(platform::StateDir(options.state)));
+    if (options.url.empty()) options.url = platform.http_url();
   }
+  if (options.url.ends_with('/')) options.url.pop_back();
+  if (options.url.empty() && !options.crossover)
+    return absl::InvalidArgumentError("with --database, also pass the shop's address as --url");
   if (!options.precision.empty()) platform.precision = options.precision;
   if (options.model.empty())
     return absl::FailedPreconditionError("--model DIR is required; './bookstore bench' sets it");
@@ -255,7 +260,8 @@ absl::Status run_bench(const BenchSearchOptions& options) {
                                                                  platform.multilingual_model));
   if (options.scale) return measure_scale(*searcher, options);
   if (options.crossover) return measure_crossover(*searcher, platform.database, options);
-  return bench_quality(*searcher, files, options);
+  ShopSearch shop(options.url);
+  return bench_quality(*searcher, shop, files, options);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@ namespace bookstore::bench {
 struct BenchSearchOptions {
   std::filesystem::path state = platform::default_state_folder();
   std::string database;  // libpq URL; empty uses the running platform's database.
+  std::string url;       // Of the shop's HTTP API; empty uses the running platform's.
   std::vector<std::filesystem::path> queries;  // Empty uses bench/search/queries.tsv.
   std::filesystem::path plot;                  // SVG file to write, or empty.
   std::filesystem::path model;

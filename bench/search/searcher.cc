@@ -2,8 +2,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "catalogue/search/keyword_search.h"
-#include "catalogue/search/trade_numbers.h"
 
 namespace bookstore::bench {
 namespace {
@@ -47,15 +45,6 @@ base::Deadline Searcher::deadline() const {
   return base::Deadline::after(clock_, kQueryTimeoutMs);
 }
 
-absl::StatusOr<catalogue::SearchLists> Searcher::keyword_lists(const std::string& query) {
-  BOOKSTORE_ASSIGN_OR_RETURN(auto keyword,
-                             catalogue::KeywordSearch(pool_).search(query, {}, deadline()));
-  return catalogue::SearchLists{.exact_matches = std::move(keyword.exact_matches),
-                                .keyword = std::move(keyword.matches),
-                                .has_known_term = keyword.has_known_term,
-                                .known_term_share = keyword.known_term_share};
-}
-
 absl::StatusOr<catalogue::ModelHits> Searcher::semantic_hits(suggestions::ServedModel& model,
                                                              const std::vector<float>& vector,
                                                              size_t limit) const {
@@ -64,14 +53,6 @@ absl::StatusOr<catalogue::ModelHits> Searcher::semantic_hits(suggestions::Served
   catalogue::ModelHits found{.thresholds = model.settings().thresholds};
   for (const auto& hit : neighbours) found.hits.push_back({hit.book_id, hit.similarity});
   return found;
-}
-
-std::vector<std::string> hybrid_results(const std::string& query, catalogue::SearchLists lists,
-                                        catalogue::ModelHits default_model,
-                                        std::optional<catalogue::ModelHits> multilingual_model) {
-  if (!catalogue::read_trade_numbers(query).certain)
-    catalogue::set_semantic_hits(lists, std::move(default_model), std::move(multilingual_model));
-  return catalogue::rank_results(catalogue::SearchMode::kHybrid, std::move(lists));
 }
 
 }  // namespace bookstore::bench

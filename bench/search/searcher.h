@@ -1,7 +1,6 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,8 +12,8 @@
 
 namespace bookstore::bench {
 
-// Runs the product's keyword search, vector search and ranking in this process, without the
-// services. Thread-safe. Calls block on the database and return its errors.
+// Runs the product's vector search in this process, which yields the similarities that the shop's
+// API does not show. Thread-safe. Calls block on the database and return its errors.
 class Searcher {
  public:
   // Loads the models; `multilingual` may be empty. Returns the errors of Models::load(), and
@@ -30,8 +29,6 @@ class Searcher {
   }  // May be null.
   base::Deadline deadline() const;
 
-  // Returns the lists of a keyword search, without semantic hits.
-  absl::StatusOr<catalogue::SearchLists> keyword_lists(const std::string& query);
   // `vector` is the result of `model`.encode_query().
   absl::StatusOr<catalogue::ModelHits> semantic_hits(suggestions::ServedModel& model,
                                                      const std::vector<float>& vector,
@@ -45,10 +42,5 @@ class Searcher {
   postgres::Pool pool_;
   std::unique_ptr<suggestions::Models> models_;
 };
-
-// Returns the result of a hybrid search for `query`, as GET /v1/books ranks it.
-std::vector<std::string> hybrid_results(const std::string& query, catalogue::SearchLists lists,
-                                        catalogue::ModelHits default_model,
-                                        std::optional<catalogue::ModelHits> multilingual_model);
 
 }  // namespace bookstore::bench

@@ -47,7 +47,7 @@ def search(platform, query):
     """Returns the ids of the first ten results. A response that is degraded by a timeout is retried."""
 
     def complete_response():
-        response = request(platform, "GET", "/v1/books?limit=10&q=" + urllib.parse.quote(query))
+        response = request(platform, "GET", "/v1/books?limit=10&group=work&q=" + urllib.parse.quote(query))
         assert response.status == 200, repr(response)
         return not response.json["degraded"] and response.json
 
@@ -74,13 +74,16 @@ def shop():
         yield platform
 
 
-def test_english_queries_keep_their_quality(shop):
+def check_english_queries(shop, ndcg_min):
     report = measure(shop, ENGLISH)
     ndcg = means(report, "all")
-    assert ndcg["hybrid_multilingual"] >= ndcg["hybrid"] >= 0.93
-    assert ndcg["hybrid"] > max(ndcg["keywords"], ndcg["default_model"], ndcg["multilingual_model"])
+    assert ndcg["hybrid"] >= ndcg_min and max(ndcg, key=ndcg.get) == "hybrid"
     # "cheap flights to rome" and "pizza near me" find related books, with either setting.
-    assert report["unanswerable"]["with_results"]["hybrid_multilingual"] <= 2
+    assert report["unanswerable"]["with_results"]["hybrid"] <= 2
+
+
+def test_english_queries_keep_their_quality(shop):
+    check_english_queries(shop, 0.95)
 
 
 def test_benchmark_rejects_unknown_book_with_its_line(shop, tmp_path, capfd):
@@ -108,7 +111,7 @@ def test_http_api_ranks_foreign_queries_like_the_benchmark_and_rejects_most_nons
             discounted_gain(grades.get(book, 0) for book in search(shop, query))
             / discounted_gain(sorted(grades.values(), reverse=True))
         )
-    reported = means(measure(shop, FOREIGN), "foreign")["hybrid_multilingual"]
+    reported = means(measure(shop, FOREIGN), "foreign")["hybrid"]
     assert reported >= 0.74
     assert nonsense_with_results <= OFF_TOPIC_WITH_RESULTS | GIBBERISH_WITH_RESULTS
     assert sum(scores) / len(scores) == pytest.approx(reported)
@@ -119,8 +122,8 @@ def test_outside_foreign_queries_reach_target_with_command_of_guide(shop, tmp_pa
     monkeypatch.chdir(ROOT)
     command = MEASURE.replace("DATA", str(DATA)).replace("docs/images", str(tmp_path)).rstrip() + " --json"
     report = json.loads(run_block(shop, command))["files"][2]
-    assert "shop, multilingual" in (tmp_path / "search.svg").read_text()
-    assert means(report, "foreign")["hybrid_multilingual"] >= 0.70
+    assert "multilingual model alone" in (tmp_path / "search.svg").read_text()
+    assert means(report, "foreign")["hybrid"] >= 0.70
 
 
 def test_import_computes_vectors_of_both_models(shop, tmp_path):
@@ -155,4 +158,6 @@ def test_damaged_model_gives_warning_and_leaves_default_model_in_use(shop):
 def test_turning_option_off_restores_default_search(shop):
     assert WARNING not in run_block(shop, TURN_OFF)
     assert ANIMAL_FARM not in search(shop, FARM_QUERY)
-    assert "hybrid_multilingual" not in means(measure(shop, FOREIGN), "all")
+    assert "multilingual_model" not in means(measure(shop, FOREIGN), "all")
+    sql(shop, "DELETE FROM catalogue.book WHERE book_id = 'bk_bees'")
+    check_english_queries(shop, 0.93)

@@ -19,7 +19,7 @@ struct Book {
   bool described = false;
   std::string work_id = {};  // Empty for the only offer of its work (catalogue/work.h).
   // As in catalogue::Book. Empty if unknown.
-  std::string subtitle = {}, series = {}, volume = {};
+  std::string subtitle = {}, series = {}, volume = {}, language = {};
 
   friend bool operator==(const Book&, const Book&) = default;
 };

@@ -29,12 +29,13 @@ constexpr size_t kBySubjectsMax = 30;       // Those with the most shared subjec
 // the subjects once rather than for each row.
 constexpr postgres::Statement kBySubjects{
     "WITH matching AS MATERIALIZED (SELECT book_id, title, authors, subjects, "
-    " work_id, subtitle, series, volume "
+    " work_id, subtitle, series, volume, language "
     " FROM catalogue.published_books WHERE stocked AND"
     " plain_subjects && (SELECT catalogue.plain_each($1::text[]))) "
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.work_id, b.subtitle, b.series, b.volume, s.free "
-    "FROM (SELECT * FROM matching WHERE book_id <> ALL($2::text[]) LIMIT $3) b "
+    " b.work_id, b.subtitle, b.series, b.volume, b.language, s.free "
+    "FROM (SELECT * FROM matching WHERE book_id <> ALL($2::text[]) "
+    " AND ($5 = '' OR language IN ($5, 'und')) LIMIT $3) b "
     "CROSS JOIN suggestions.suggestible_stock(b.book_id) s "
     "ORDER BY (SELECT count(*) FROM unnest(b.subjects) subject WHERE subject = ANY($1::text[])) "
     " DESC, cardinality(b.subjects), b.book_id LIMIT $4"};
@@ -57,7 +58,8 @@ absl::StatusOr<std::vector<Suggestion>> similar_books(const Book& book,
   for (const Candidate& candidate : candidates) excluded.push_back(candidate.book.id);
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
-      connection.query(kBySubjects, {subjects, excluded, kSubjectMatchesMax, kBySubjectsMax},
+      connection.query(kBySubjects,
+                       {subjects, excluded, kSubjectMatchesMax, kBySubjectsMax, book.language},
                        deadline));
   if (rows.empty()) return suggestions;
   const auto matching = postgres::undamaged<Candidate>(rows, [](const postgres::Row& row) {
@@ -182,7 +184,7 @@ absl::StatusOr<std::vector<Suggestion>> Recommender::suggest(const Query& query,
     drop_unrelated(anchors, candidates, unrelated_cosine_);
   }
   return rank(anchors, {neighbour_query.excluded.begin(), neighbour_query.excluded.end()},
-              candidates, query.limit, weights);
+              candidates, query.limit, weights, unrelated_cosine_);
 }
 
 absl::StatusOr<Weights> Recommender::read_sales_and_weights(postgres::Connection& connection,

@@ -22,12 +22,13 @@ void TestCatalogue::clear() {
 void TestCatalogue::put(const Book& book, int64_t stock) {
   run("INSERT INTO catalogue.book (book_id, title, authors, year, language, subjects, description, "
       "price_minor, currency, initial_stock, revision) "
-      "VALUES ($1, $2, $3::text[], 2000, 'en', $4::text[], $5, 1000, 'EUR', 0, "
+      "VALUES ($1, $2, $3::text[], 2000, $6, $4::text[], $5, 1000, 'EUR', 0, "
       "nextval('catalogue.book_revision')) "
       "ON CONFLICT (book_id) DO UPDATE SET title = excluded.title, authors = excluded.authors, "
       "subjects = excluded.subjects, description = excluded.description, "
       "revision = excluded.revision",
-      {book.id, book.title, book.authors, book.subjects, book.description});
+      {book.id, book.title, book.authors, book.subjects, book.description,
+       book.language.empty() ? "und" : book.language});
   set_stock(book.id, stock);
   run("SELECT pg_notify('catalogue_changed', '1')", {});
 }

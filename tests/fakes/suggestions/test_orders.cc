@@ -14,7 +14,8 @@ void TestOrders::run(const char* sql, std::vector<postgres::Param> params) {
 void TestOrders::clear() {
   run("TRUNCATE orders.orders CASCADE", {});
   run("TRUNCATE suggestions.buyer_name, suggestions.purchase, suggestions.book_buyers, "
-      "suggestions.pair_buyers, suggestions.neighbour, suggestions.ranking_weights",
+      "suggestions.pair_buyers, suggestions.neighbour, suggestions.ranking_weights, "
+      "suggestions.cancellation",
       {});
   run("UPDATE suggestions.purchase_cursor SET transaction = -1, order_id = ''", {});
 }

@@ -23,7 +23,7 @@ constexpr size_t kShopHistoryOrdersMax = 5'000'000;
 
 constexpr postgres::Statement kShopHistoryBooks{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.work_id, b.subtitle, b.series, b.volume, e.embedding "
+    " b.work_id, b.subtitle, b.series, b.volume, b.language, e.embedding "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
     "WHERE b.book_id > $2 ORDER BY b.book_id LIMIT $3"};

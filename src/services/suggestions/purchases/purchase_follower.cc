@@ -83,6 +83,9 @@ absl::StatusOr<bool> PurchaseFollower::catch_up(const std::stop_token& stop) {
     if (!progress.ok()) return progress.status();
     orders_.increment(progress->orders);
     if (progress->batch_full) continue;
+    BOOKSTORE_ASSIGN_OR_RETURN(const bool more_canceled,
+                               store_.subtract_canceled(config_.batch_size, deadline()));
+    if (more_canceled) continue;
     if (progress->held_back) return false;
     break;
   }

@@ -114,6 +114,56 @@ constexpr Statement kRefreshScores{
     "WHERE n.book_id = now.book_id AND n.neighbour_id = now.neighbour_id "
     " AND abs(n.score - now.score) > 0.01 * now.score"};
 
+// --- Cancellations -------------------------------------------------------------------------------
+
+// An order is subtracted only after it has been counted. One that is no longer published has no
+// purchase rows or no effect, so its week does not matter.
+constexpr Statement kCancellations{R"(
+  SELECT c.order_id, coalesce(extract(epoch FROM p.ordered_at)::float8 / 604800, 0) AS week
+  FROM suggestions.purchase_cursor counted, suggestions.cancellation c
+  LEFT JOIN LATERAL (SELECT * FROM orders.published_purchases WHERE order_id = c.order_id OFFSET 0) p
+    ON true
+  WHERE p.order_id IS NULL
+    OR (p.completed_transaction, p.order_id) <= (counted.transaction, counted.order_id)
+  LIMIT $1)"};
+
+constexpr Statement kLockCursor{"SELECT FROM suggestions.purchase_cursor FOR UPDATE"};
+
+// Reverses the counting of the order $1, whose demand is $2. $3 is the minimum number of buyers of
+// a pair. All parts see the purchases from before the deletion. The subtraction of logarithms is
+// limited, because rounding can leave nothing of much older purchases.
+constexpr Statement kSubtract{R"(
+  WITH taken AS (DELETE FROM suggestions.cancellation WHERE order_id = $1),
+  deleted AS (
+    DELETE FROM suggestions.purchase
+    WHERE (buyer = $1 AND order_id = buyer) OR (order_id = $1 AND order_id <> buyer)
+    RETURNING buyer, book_id),
+  lost AS (
+    SELECT * FROM deleted d WHERE NOT EXISTS (
+      SELECT FROM suggestions.purchase p
+      WHERE p.buyer = d.buyer AND p.book_id = d.book_id AND p.order_id <> $1)),
+  side AS (
+    SELECT DISTINCT side.* FROM lost JOIN suggestions.purchase p USING (buyer),
+      LATERAL (VALUES (lost.book_id, p.book_id), (p.book_id, lost.book_id)) side(book_id, other_id)),
+  fewer_pairs AS (
+    UPDATE suggestions.pair_buyers SET buyers = buyers - 1
+    WHERE (book_id, other_id) IN (TABLE side) AND buyers > 1),
+  no_pairs AS (
+    DELETE FROM suggestions.pair_buyers WHERE (book_id, other_id) IN (TABLE side) AND buyers = 1),
+  weaker_neighbours AS (
+    UPDATE suggestions.neighbour SET buyers = buyers - 1
+    WHERE (book_id, neighbour_id) IN (TABLE side) AND buyers > $3),
+  no_neighbours AS (
+    DELETE FROM suggestions.neighbour WHERE (book_id, neighbour_id) IN (TABLE side) AND buyers <= $3),
+  no_buyers AS (
+    DELETE FROM suggestions.book_buyers WHERE book_id IN (SELECT book_id FROM lost) AND buyers = 1)
+  UPDATE suggestions.book_buyers SET buyers = buyers - 1, (short_demand, demand, long_demand) = (
+    SELECT rest[1], rest[2], rest[3] FROM (SELECT ARRAY(
+      SELECT total + ln(greatest(1 - exp(least(greatest(own - total, -700), 0)), 1e-9))
+      FROM unnest(ARRAY[short_demand, demand, long_demand], $2::float8[]) AS horizon(total, own))
+      AS rest) demands)
+  WHERE book_id IN (SELECT book_id FROM lost) AND buyers > 1)"};
+
 // --- Queries -------------------------------------------------------------------------------------
 
 constexpr Statement kBoughtBy{
@@ -123,7 +173,7 @@ constexpr Statement kBoughtBy{
 
 constexpr Statement kBoughtWith{
     "SELECT b.book_id, anchor.book_id AS anchor_id, n.buyers, n.score, b.title, b.authors, "
-    " b.subjects, b.work_id, b.subtitle, b.series, b.volume, s.free "
+    " b.subjects, b.work_id, b.subtitle, b.series, b.volume, b.language, s.free "
     "FROM unnest($1::text[]) AS anchor(book_id) CROSS JOIN LATERAL ("
     " SELECT neighbour_id, buyers, score FROM suggestions.neighbour "
     " WHERE book_id = anchor.book_id ORDER BY score DESC, neighbour_id LIMIT $3) n "
@@ -138,7 +188,7 @@ constexpr Statement kByAuthors{
     "  WHERE book_id = ANY($1::text[]) ORDER BY name LIMIT $5) author "
     "CROSS JOIN LATERAL ("
     " SELECT c.book_id, c.title, c.authors, c.subjects, "
-    " c.work_id, c.subtitle, c.series, c.volume, s.free, p.buyers, p.short_demand, "
+    " c.work_id, c.subtitle, c.series, c.volume, c.language, s.free, p.buyers, p.short_demand, "
     "  p.demand, p.long_demand "
     " FROM (SELECT * FROM catalogue.published_books "
     "  WHERE authors @> ARRAY[author.name] OFFSET 0) c "
@@ -149,7 +199,8 @@ constexpr Statement kByAuthors{
 
 constexpr Statement kTrending{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.work_id, b.subtitle, b.series, b.volume, s.free, p.buyers, p.short_demand, p.demand, "
+    " b.work_id, b.subtitle, b.series, b.volume, b.language, s.free, p.buyers, p.short_demand, "
+    "p.demand, "
     " p.long_demand "
     "FROM suggestions.book_buyers p JOIN catalogue.published_books b USING (book_id) "
     "CROSS JOIN suggestions.suggestible_stock(p.book_id) s "
@@ -307,6 +358,24 @@ absl::Status PurchaseStore::write_deltas(postgres::Transaction& transaction,
       .query(kTrim, {std::vector<std::string>(touched.begin(), touched.end()),
                      config_.neighbours_max, config_.shrinkage, config_.damping})
       .status();
+}
+
+absl::StatusOr<bool> PurchaseStore::subtract_canceled(size_t limit, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto weeks, postgres::by_key<double>(pool_.query(kCancellations, {limit}, deadline)));
+  if (weeks.empty()) return false;
+  const auto subtract = [&](postgres::Transaction& transaction) -> absl::Status {
+    BOOKSTORE_RETURN_IF_ERROR(transaction.query(kLockCursor, {}).status());
+    for (const auto& [order_id, week] : weeks) {
+      const Demand demand = demand_of(week);
+      const std::vector<double> horizons(demand.begin(), demand.end());
+      BOOKSTORE_RETURN_IF_ERROR(
+          transaction.query(kSubtract, {order_id, horizons, config_.buyers_min}).status());
+    }
+    return absl::OkStatus();
+  };
+  BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(pool_, deadline, subtract));
+  return weeks.size() == limit;
 }
 
 absl::StatusOr<int64_t> PurchaseStore::refresh_scores(base::Deadline deadline) {

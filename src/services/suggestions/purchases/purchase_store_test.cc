@@ -11,6 +11,7 @@
 
 #include "base/random.h"
 #include "catalogue/import/import.h"
+#include "postgres/decode.h"
 #include "suggestions/purchases/purchase_follower.h"
 #include "suggestions/ranking/demand.h"
 #include "suggestions/recommender.h"
@@ -187,6 +188,67 @@ TEST_F(Purchases, PairIsRecommendedFromFiveBuyers) {
               ElementsAre("emma: often bought with Dune (5 customers)"));
   catalogue_->set_stock("emma", 0);
   EXPECT_THAT(recommend({.books = {"dune"}, .limit = 3}), IsEmpty());
+}
+
+// Compares with a shop that has never received the canceled orders.
+TEST_F(Purchases, CanceledOrdersLeaveNoTraceInTheCounts) {
+  const std::vector<std::vector<std::string>> carts = {{"dune", "emma"}, {"ubik"}};
+  const auto counts_after = [&](bool with_canceled) {
+    orders_->clear();
+    std::vector<std::string> canceled;
+    for (int n = 1; n <= 7; ++n) {
+      for (size_t i = 0; i < carts.size(); ++i) {
+        const bool cancels = i == 0 ? n == 7 : n > 4;
+        if (cancels && !with_canceled) continue;
+        const std::string id = orders_->complete(TestOrders::customer(n), email(n), carts[i]);
+        sql("UPDATE orders.orders SET created_at = to_timestamp(1.7e9 + $2::int * 4e5) "
+            "WHERE order_id = $1",
+            {id, int64_t{n}});
+        if (cancels) canceled.push_back(id);
+      }
+      if (n == 6) count_all();  // The last orders are canceled before they are counted.
+    }
+    sql("UPDATE orders.orders SET fulfilment = 'canceled' WHERE order_id = ANY($1)", {canceled});
+    while (purchases_->subtract_canceled(1, deadline()).value()) continue;
+    count_all();
+    while (purchases_->subtract_canceled(1, deadline()).value()) continue;
+    return postgres::all<std::string>(sql(R"(
+      SELECT concat_ws(' ', book_id, buyers, short_demand::numeric(9, 4), demand::numeric(9, 4),
+                       long_demand::numeric(9, 4)) FROM suggestions.book_buyers
+      UNION ALL SELECT 'pair' || p::text FROM suggestions.pair_buyers p
+      UNION ALL SELECT concat_ws(' ', book_id, neighbour_id, buyers) FROM suggestions.neighbour
+      UNION ALL SELECT 'owned ' || customer_id || book_id FROM suggestions.purchase
+      UNION ALL SELECT 'queued ' || order_id FROM suggestions.cancellation ORDER BY 1)"))
+        .value();
+  };
+  EXPECT_EQ(counts_after(true), counts_after(false));
+  EXPECT_THAT(
+      postgres::all<std::string>(sql("SELECT book_id FROM suggestions.published_demand ORDER BY 1"))
+          .value(),
+      ElementsAre("dune", "emma"))
+      << "four buyers do not make a bestseller";
+}
+
+TEST_F(Purchases, PageOffersOnlyBooksInItsLanguageOrAnUnknownOne) {
+  for (const std::string language : {"en", "pl", ""}) {
+    put({.id = "author" + language,
+         .title = "A" + language,
+         .authors = {"Lem"},
+         .language = language});
+    put({.id = "subject" + language,
+         .title = "S" + language,
+         .subjects = {"robots"},
+         .language = language});
+  }
+  put({.id = "eden",
+       .title = "Eden",
+       .authors = {"Lem"},
+       .subjects = {"robots"},
+       .language = "en"});
+  std::vector<std::string> ids;
+  for (const Suggestion& one : recommend({.books = {"eden"}, .limit = 10}))
+    ids.push_back(one.book.id);
+  EXPECT_THAT(ids, testing::UnorderedElementsAre("author", "authoren", "subject", "subjecten"));
 }
 
 TEST_F(Purchases, RecommendsOtherBooksByCartAuthors) {

@@ -9,6 +9,7 @@
 #include "suggestions/ranking/diversity.h"
 #include "suggestions/ranking/features.h"
 #include "suggestions/ranking/overlap.h"
+#include "suggestions/ranking/similar.h"
 
 namespace bookstore::suggestions {
 namespace {
@@ -49,34 +50,38 @@ std::vector<BlendedCandidate> blend(const std::vector<Evidence>& all, const Weig
   return blended;
 }
 
-// Returns the anchor that a reason based on the text may name, or null. Without descriptions, the
-// embeddings mostly reflect the words of the titles, so the books must then share a subject that is
-// not broad. For a cart, drop_unrelated() has already removed the similarities of unrelated books.
-const Anchor* text_anchor(const Evidence& evidence, bool has_cart) {
+// Returns the anchor that a reason based on the text may name, or null.
+const Anchor* text_anchor(const Evidence& evidence, double unrelated_cosine) {
   const Anchor* const anchor = evidence.text.anchor;
-  const Book& book = evidence.candidate->book;
-  if (anchor == nullptr || has_cart || (book.described && anchor->book.described)) return anchor;
-  const Reason reason = similarity_reason(book, anchor->book, anchor->owned);
-  return classify(reason.subjects).topics.empty() ? nullptr : anchor;
+  const bool related = anchor != nullptr &&
+                       is_related_by_content(*evidence.candidate, anchor->book, unrelated_cosine);
+  return related ? anchor : nullptr;
 }
 
-bool has_reason(const Evidence& evidence, bool has_cart) {
-  return evidence.purchases.anchor != nullptr || evidence.author.anchor != nullptr ||
-         evidence.candidate->sales.buyers > 0 || text_anchor(evidence, has_cart) != nullptr;
+bool has_reason(const Evidence& evidence, const std::vector<Anchor>& anchors,
+                double unrelated_cosine) {
+  if (evidence.purchases.anchor != nullptr) return true;
+  const Candidate& candidate = *evidence.candidate;
+  const auto differs = [&](const Anchor& one) {
+    return languages_differ(one.book, candidate.book);
+  };
+  if (!anchors.empty() && std::ranges::all_of(anchors, differs)) return false;
+  return evidence.author.anchor != nullptr || candidate.sales.buyers > 0 ||
+         text_anchor(evidence, unrelated_cosine) != nullptr;
 }
 
 // Returns the first `count` candidates that have a reason and are not an edition of an anchor. The
 // checks are costly, so they are not applied to the others.
 std::vector<const BlendedCandidate*> best_other_works(const std::vector<BlendedCandidate>& blended,
                                                       const std::vector<Anchor>& anchors,
-                                                      bool has_cart, size_t count) {
+                                                      double unrelated_cosine, size_t count) {
   std::vector<Work> anchor_works;
   anchor_works.reserve(anchors.size());
   for (const Anchor& anchor : anchors) anchor_works.push_back(work_of(anchor.book));
   std::vector<const BlendedCandidate*> best;
   for (const BlendedCandidate& one : blended) {
     if (best.size() == count) break;
-    if (!has_reason(*one.evidence, has_cart)) continue;
+    if (!has_reason(*one.evidence, anchors, unrelated_cosine)) continue;
     const Work work = work_of(one.evidence->candidate->book);
     if (std::ranges::none_of(anchor_works, [&](const Work& own) { return overlaps(own, work); }))
       best.push_back(&one);
@@ -85,11 +90,12 @@ std::vector<const BlendedCandidate*> best_other_works(const std::vector<BlendedC
 }
 
 // `mean_sales_part` is nullopt for a cart, where sales may not be the reason.
-Reason strongest_reason(const BlendedCandidate& one, std::optional<double> mean_sales_part) {
+Reason strongest_reason(const BlendedCandidate& one, std::optional<double> mean_sales_part,
+                        double unrelated_cosine) {
   const Evidence& evidence = *one.evidence;
   const Candidate& candidate = *evidence.candidate;
   const std::array<const Anchor*, kSalesSignal> anchors = {
-      evidence.purchases.anchor, evidence.author.anchor, text_anchor(evidence, !mean_sales_part)};
+      evidence.purchases.anchor, evidence.author.anchor, text_anchor(evidence, unrelated_cosine)};
   size_t best = kSalesSignal;
   for (size_t i = 0; i < anchors.size(); ++i) {
     if (anchors[i] != nullptr && (best == kSalesSignal || one.parts[i] > one.parts[best])) best = i;
@@ -123,11 +129,11 @@ std::vector<size_t> choose_suitable(const std::vector<Scored>& scored,
 std::vector<Suggestion> rank(const std::vector<Anchor>& anchors,
                              const std::set<std::string>& excluded,
                              const std::vector<Candidate>& candidates, size_t limit,
-                             const Weights& weights) {
+                             const Weights& weights, double unrelated_cosine) {
   const std::vector<Evidence> evidence = compute_features(anchors, excluded, candidates);
   const std::vector<BlendedCandidate> blended = blend(evidence, weights);
   const bool has_cart = !std::ranges::all_of(anchors, &Anchor::owned);
-  const auto pool = best_other_works(blended, anchors, has_cart,
+  const auto pool = best_other_works(blended, anchors, unrelated_cosine,
                                      std::max(kRerankPoolMin, kRerankPoolPerResult * limit));
   if (pool.empty()) return {};
 
@@ -150,8 +156,8 @@ std::vector<Suggestion> rank(const std::vector<Anchor>& anchors,
   std::vector<Suggestion> result;
   result.reserve(chosen.size());
   for (const size_t slot : chosen) {
-    result.push_back(
-        {*scored[slot].book, scored[slot].score, strongest_reason(*pool[slot], mean_sales_part)});
+    result.push_back({*scored[slot].book, scored[slot].score,
+                      strongest_reason(*pool[slot], mean_sales_part, unrelated_cosine)});
   }
   return result;
 }

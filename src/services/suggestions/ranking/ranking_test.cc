@@ -12,12 +12,13 @@
 namespace bookstore::suggestions {
 namespace {
 
-const Book kDune{"dune", "Dune", {"Frank Herbert"}, {"science fiction", "ecology", "politics"}, ""};
-const Book kEmma{"emma", "Emma", {"Jane Austen"}, {"classic", "romance"}, ""};
+const Book kDune{"dune", "Dune", {"Frank Herbert"}, {"science fiction", "ecology", "politics"},
+                 "",     true};
+const Book kEmma{"emma", "Emma", {"Jane Austen"}, {"classic", "romance"}, "", true};
 
 Candidate candidate(const std::string& id, std::vector<std::pair<std::string, double>> near,
                     int64_t free = 1) {
-  return {{id, "Title of " + id, {"Author of " + id}, {}, ""}, free, std::move(near), {}};
+  return {{id, "Title of " + id, {"Author of " + id}, {}, "", true}, free, std::move(near), {}};
 }
 
 std::vector<Anchor> cart_anchors(const std::vector<Book>& books) {
@@ -57,7 +58,7 @@ TEST(Ranking, ReturnsNearestFirstUpToLimit) {
   const auto ranked =
       rank_cart(cart_anchors({kDune}), {},
                 {candidate("far", {{"dune", 0.1}}), candidate("near", {{"dune", 0.9}}),
-                 candidate("middle", {{"dune", 0.5}})},
+                 candidate("middle", {{"dune", 0.6}})},
                 2);
   EXPECT_EQ(ids(ranked), (std::vector<std::string>{"near", "middle"}));
 }
@@ -83,7 +84,7 @@ TEST(Ranking, ExcludesOtherEditionsOfAnchorsAndResults) {
 
 TEST(Ranking, OneStrongMatchOutranksTwoWeakMatches) {
   const auto ranked = rank_cart(cart_anchors({kDune, kEmma}), {},
-                                {candidate("both", {{"dune", 0.5}, {"emma", 0.5}}),
+                                {candidate("both", {{"dune", 0.6}, {"emma", 0.6}}),
                                  candidate("one", {{"dune", 0.8}, {"emma", 0.1}})},
                                 10);
   EXPECT_EQ(ids(ranked), (std::vector<std::string>{"one", "both"}));
@@ -149,6 +150,7 @@ TEST(Ranking, TextIsReasonForHistoryOnlyWithDescriptionsOrSharedSubject) {
   };
   Candidate near = candidate("near", {{"emma", 0.9}});
   near.book.subjects = {"classic"};
+  near.book.described = false;
   EXPECT_EQ(reason_for(near, true), "omitted");
   near.book.described = true;
   EXPECT_EQ(reason_for(near, false), "omitted");
@@ -160,6 +162,29 @@ TEST(Ranking, TextIsReasonForHistoryOnlyWithDescriptionsOrSharedSubject) {
   EXPECT_EQ(reason_for(near, false), "because you bought Emma, also by Jane Austen");
   near.book.subjects = {"Romance"};
   EXPECT_EQ(reason_for(near, false), "because you bought Emma: Romance");
+}
+
+TEST(Ranking, HistoryOffersAnUnrelatedBookOnlyAsABestseller) {
+  Candidate nearest = candidate("nearest", {{"dune", 0.4}});
+  EXPECT_TRUE(rank_history({{kDune, /*owned=*/true}}, {nearest}).empty());
+  nearest.sales = sold(9);
+  EXPECT_EQ(format_reason(rank_history({{kDune, /*owned=*/true}}, {nearest}).at(0).reason),
+            "bought by 9 customers");
+}
+
+TEST(Ranking, HistoryLeadsToAnotherLanguageOnlyThroughPurchases) {
+  Book english = kDune, polish = kEmma;
+  english.language = "en";
+  polish.language = "pl";
+  Candidate other = candidate("other", {{"dune", 0.9}});
+  other.book.language = "pl";
+  other.book.authors = kDune.authors;
+  other.sales = sold(500);
+  const Anchor owned{english, /*owned=*/true};
+  EXPECT_TRUE(rank_history({owned}, {other}).empty());
+  EXPECT_EQ(rank_history({owned, {polish, /*owned=*/true}}, {other}).size(), 1u);
+  other.bought_with = {{"dune", 5, 0.1}};
+  EXPECT_EQ(rank_history({owned}, {other}).size(), 1u);
 }
 
 TEST(Ranking, HistoryLeadsToMatureBookOnlyIfItContainsOne) {

@@ -95,6 +95,7 @@ double description_overlap(double cosine, double unrelated_cosine) {
 
 Evidence content_evidence(const Profile& book, const Profile& anchor, double cosine,
                           double unrelated_cosine) {
+  if (languages_differ(book.book, anchor.book)) return {};
   Evidence evidence{.series = series_evidence(book, anchor),
                     .author = author_evidence(book.book, anchor.book)};
   const Audience offered = book.subjects.audience, wanted = anchor.subjects.audience;
@@ -209,7 +210,23 @@ void order_later_volumes(std::vector<RelatedBook>& related) {
   }
 }
 
+bool is_related(const Profile& book, const Profile& anchor, double cosine,
+                double unrelated_cosine) {
+  return !is_unsuitable(book, anchor) &&
+         content_evidence(book, anchor, cosine, unrelated_cosine).total() >= kEvidenceMin;
+}
+
 }  // namespace
+
+bool languages_differ(const Book& a, const Book& b) {
+  return !a.language.empty() && !b.language.empty() && a.language != b.language;
+}
+
+bool is_related_by_content(const Candidate& candidate, const Book& anchor,
+                           double unrelated_cosine) {
+  return is_related(Profile(candidate.book), Profile(anchor), cosine_to(candidate, anchor),
+                    unrelated_cosine);
+}
 
 std::vector<Suggestion> rank_similar(const Book& book, const std::vector<Candidate>& candidates,
                                      size_t limit, double unrelated_cosine) {
@@ -245,14 +262,11 @@ void drop_unrelated(const std::vector<Anchor>& anchors, std::vector<Candidate>& 
     bool related = false;
     for (const Profile& anchor : profiles) {
       const std::string& id = anchor.book.id;
-      const bool suitable = !is_unsuitable(profile, anchor);
-      const double cosine = cosine_to(candidate, anchor.book);
       const bool by_content =
-          suitable &&
-          content_evidence(profile, anchor, cosine, unrelated_cosine).total() >= kEvidenceMin;
+          is_related(profile, anchor, cosine_to(candidate, anchor.book), unrelated_cosine);
       if (!by_content)
         std::erase_if(candidate.similarities, [&](const auto& pair) { return pair.first == id; });
-      if (!suitable)
+      if (is_unsuitable(profile, anchor))
         std::erase_if(candidate.bought_with,
                       [&](const auto& pair) { return pair.anchor_id == id; });
       related = related || by_content || co_purchase_with(candidate, anchor.book) != nullptr;

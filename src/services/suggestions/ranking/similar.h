@@ -5,16 +5,17 @@
 
 #include "suggestions/ranking/ranking.h"
 
-// Decides which books are related to the book on a page or to the books in a cart (docs/adr/0077).
-// A book is related if customers bought both, or if the evidence from series, author, subjects and
-// descriptions reaches a threshold and the audiences fit (audience.h). The embedding of a book
-// without a description mostly reflects the words of its title, so it is not evidence and only
-// orders the related books. All functions are pure.
+// Decides which books are related (docs/adr/0077). A book is related if customers bought both, or
+// by content: the evidence from series, author, subjects and descriptions reaches a threshold, and
+// the languages and audiences fit (audience.h). The embedding of a book without a description
+// mostly reflects the words of its title, so it is not evidence and only orders the related books.
+// All functions are pure.
 namespace bookstore::suggestions {
 
-// The cosine that the descriptions of unrelated books reach with the default model. The functions
-// below take it as `unrelated_cosine` (0 to 1), because it depends on the model.
-inline constexpr double kDefaultUnrelatedCosine = 0.3;
+// Returns false if either language is unknown.
+bool languages_differ(const Book& a, const Book& b);
+
+bool is_related_by_content(const Candidate& candidate, const Book& anchor, double unrelated_cosine);
 
 // Returns up to `limit` candidates that are related to `book`, best first, with ties broken by book
 // id. The list is shorter, or empty, if too few are related. Omits sold-out books and the editions

@@ -170,6 +170,25 @@ TEST(SimilarBooks, AuthorAloneDoesNotLinkMatureBookToUnclassifiedOrChildrensBook
               UnorderedElementsAre("Red", "Hot (Tides, #2)"));
 }
 
+TEST(SimilarBooks, KnownLanguagesMustBeEqualUnlessCustomersBoughtBoth) {
+  const auto in = [](const std::string& language) {
+    Book book = titled("Title " + language, {"Stanisław Lem"}, {"science fiction"}, true);
+    book.language = language;
+    return book;
+  };
+  Book anchor = in("en");
+  anchor.id = anchor.title = "Solaris";
+  auto candidates = near_to(anchor, {in("en"), in("pl"), in("")}, 0.9);
+  EXPECT_THAT(offered(anchor, candidates), ElementsAre("Title ", "Title en"));
+  std::vector<Candidate> for_cart = candidates;
+  drop_unrelated({{anchor}}, for_cart, kDefaultUnrelatedCosine);
+  EXPECT_EQ(for_cart.size(), 2u);
+  candidates[1].bought_with = {{anchor.id, 5, 0.1}};
+  EXPECT_EQ(offered(anchor, candidates).size(), 3u);
+  anchor.language.clear();
+  EXPECT_EQ(offered(anchor, {in("en"), in("pl")}, 0.9).size(), 2u);
+}
+
 TEST(SimilarBooks, AudiencesMustFit) {
   const std::vector<Book> books = {
       titled("Child", {"B"}, {"fantasy", "children"}), titled("Adult", {"C"}, {"fantasy"}),

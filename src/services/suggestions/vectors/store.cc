@@ -17,7 +17,7 @@
 
 namespace bookstore::suggestions {
 
-BOOST_DESCRIBE_STRUCT(Book, (), (title, authors, subjects, subtitle, series, volume))
+BOOST_DESCRIBE_STRUCT(Book, (), (title, authors, subjects, subtitle, series, volume, language))
 BOOST_DESCRIBE_STRUCT(Store::IndexStatus, (), (book_count, indexed, covered))
 
 namespace {
@@ -31,7 +31,7 @@ constexpr postgres::Statement kPgvector{
 
 constexpr postgres::Statement kPending{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.work_id, b.subtitle, b.series, b.volume, b.description, b.revision, "
+    " b.work_id, b.subtitle, b.series, b.volume, b.language, b.description, b.revision, "
     " coalesce(e.text_hash, '') AS stored_hash, b.position "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
@@ -114,7 +114,7 @@ constexpr postgres::Statement kMostVectors{
 
 constexpr postgres::Statement kAnchors{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.work_id, b.subtitle, b.series, b.volume, e.book_id IS NOT NULL AS indexed, "
+    " b.work_id, b.subtitle, b.series, b.volume, b.language, e.book_id IS NOT NULL AS indexed, "
     " octet_length(b.description) AS description_bytes "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
@@ -138,7 +138,7 @@ std::string neighbour_sql(const std::string& model_revision, const char* distanc
       vectors, " AND e.book_id <> ALL($2::text[]) ORDER BY ", distance,
       " OFFSET 0) e CROSS JOIN suggestions.suggestible_stock(e.book_id) s LIMIT $3) n) "
       "SELECT b.book_id, b.title, b.authors, b.subjects, "
-      " b.work_id, b.subtitle, b.series, b.volume, near.free, "
+      " b.work_id, b.subtitle, b.series, b.volume, b.language, near.free, "
       " octet_length(b.description) AS description_bytes, "
       // Both arrays are in the order of the materialised rows.
       " ARRAY(SELECT book_id FROM anchor) AS anchor_ids, "
@@ -187,6 +187,7 @@ Book read_book(const postgres::Row& row) {
   auto book = postgres::as<Book>(row);
   book.id = row.text("book_id");
   book.work_id = row.raw("work_id");
+  if (book.language == "und") book.language.clear();
   return book;
 }
 

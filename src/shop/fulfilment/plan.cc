@@ -1,6 +1,7 @@
 #include "fulfilment/plan.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "fulfilment/record.h"
@@ -279,21 +280,33 @@ std::vector<int64_t> reductions_for(const Record& record, int64_t amount_minor) 
   return reductions;
 }
 
-// Applies reductions_for() to `record`, and returns the refunds that changed.
-std::vector<Refund> reduce_unpaid_refunds(Record& record, int64_t amount_minor) {
+// Ends the refund's attempts.
+void mark_paid_outside(Refund& refund) {
+  refund.status = RefundStatus::kPaidOutside;
+  refund.failure.clear();
+}
+
+struct Reductions {
+  std::vector<Refund> refunds;  // Those that changed.
+  int64_t overpaid_minor = 0;   // Taken from payments outside the provider.
+};
+
+// Applies reductions_for() to `record`.
+Reductions reduce_refunds(Record& record, int64_t amount_minor) {
   const std::vector<int64_t> reductions = reductions_for(record, amount_minor);
-  std::vector<Refund> reduced;
+  Reductions reduced;
   for (size_t i = 0; i < reductions.size(); ++i) {
     if (reductions[i] == 0) continue;
     Refund& refund = record.refunds[i];
+    if (refund.status == RefundStatus::kPaidOutside && refund.net_of_disputes)
+      reduced.overpaid_minor += reductions[i];
     reduce(refund, reductions[i]);
     if (refund.amount.gross_minor == 0) {
-      refund.status = RefundStatus::kPaidOutside;
-      refund.failure.clear();
+      mark_paid_outside(refund);
     } else if (refund.status == RefundStatus::kRequested) {
       start_attempt(refund);
     }
-    reduced.push_back(refund);
+    reduced.refunds.push_back(refund);
   }
   return reduced;
 }
@@ -305,7 +318,7 @@ Planned<RefundPlan> plan_booking(Record record, const RefundRequest& request) {
   const int64_t amount_minor = std::get<int64_t>(unmatched);
   if (request.amount_minor != 0 && request.amount_minor != amount_minor)
     return amount_differs(record, amount_minor);
-  std::vector<Refund> reduced = reduce_unpaid_refunds(record, amount_minor);
+  Reductions reduced = reduce_refunds(record, amount_minor);
   const auto taken = take_parts(record, request, amount_minor);
   if (const auto* rejection = std::get_if<Rejection>(&taken)) return *rejection;
   const Refund& refund = std::get<Refund>(taken);
@@ -314,7 +327,39 @@ Planned<RefundPlan> plan_booking(Record record, const RefundRequest& request) {
     return amount_differs(record, amount_minor);
   RefundPlan plan = separate_settled(refund, missing_minor);
   start_attempt(plan.refund, request.provider_refund_id);
-  plan.reduced = std::move(reduced);
+  plan.refund.overpaid_minor = reduced.overpaid_minor;
+  plan.reduced = std::move(reduced.refunds);
+  return plan;
+}
+
+void add_money(const RefundPart& added, std::vector<RefundPart>& parts) {
+  const auto part = std::ranges::find(parts, added.book_id, &RefundPart::book_id);
+  if (part == parts.end()) return parts.push_back(added);
+  for (const auto kind : {&RefundPart::goods, &RefundPart::delivery}) {
+    ((*part).*kind).gross_minor += (added.*kind).gross_minor;
+    ((*part).*kind).tax_minor += (added.*kind).tax_minor;
+  }
+}
+
+// A refund is never raised. Its money therefore moves to a new refund that has the provider's
+// amount, and the excess is booked like an amount without a book.
+Planned<RefundPlan> plan_larger_assignment(Record record, Refund assigned,
+                                           const std::string& provider_refund_id,
+                                           int64_t excess_minor) {
+  Refund& stored = *std::ranges::find(record.refunds, assigned.id, &Refund::id);
+  start_attempt(stored, provider_refund_id);  // It has a refund now, and cannot cover the excess.
+  Reductions reduced = reduce_refunds(record, excess_minor);
+  const auto taken = take_parts(record, {.reason = assigned.reason}, excess_minor);
+  if (std::holds_alternative<Rejection>(taken))
+    return amount_differs(record, assigned.amount.gross_minor + excess_minor);
+  RefundPlan plan{.refund = std::get<Refund>(taken), .reduced = std::move(reduced.refunds)};
+  for (const RefundPart& part : reduce(assigned, assigned.amount.gross_minor))
+    add_money(part, plan.refund.parts);
+  plan.refund.amount = sum_of_parts(plan.refund.parts);
+  plan.refund.overpaid_minor = reduced.overpaid_minor;
+  start_attempt(plan.refund, provider_refund_id);
+  mark_paid_outside(assigned);
+  plan.reduced.push_back(std::move(assigned));
   return plan;
 }
 
@@ -323,12 +368,15 @@ Planned<RefundPlan> plan_assignment(const Record& record, const Refund& refund,
                                     const std::string& provider_refund_id) {
   if (!lacks_provider_refund(refund))
     return refused("This refund already has a refund at the provider.");
+  if (refund.amount.gross_minor == 0) return refused("This refund has no amount.");
   const auto unmatched = find_unmatched(record, provider_refund_id);
   if (const auto* rejection = std::get_if<Rejection>(&unmatched)) return *rejection;
   const int64_t rest_minor = refund.amount.gross_minor - std::get<int64_t>(unmatched);
+  if (rest_minor < 0)
+    return plan_larger_assignment(record, refund, provider_refund_id, -rest_minor);
   const int64_t paid_minor = settled_minor(record, refund);
   // A failed rest could be sent at once, while the provider may still pay an `unknown` refund (B3).
-  if (rest_minor < 0 || (rest_minor > paid_minor && refund.status == RefundStatus::kUnknown))
+  if (rest_minor > paid_minor && refund.status == RefundStatus::kUnknown)
     return amount_differs(record, std::get<int64_t>(unmatched));
   RefundPlan plan = separate_settled(refund, rest_minor);
   if (plan.rest && rest_minor > paid_minor) {
@@ -495,9 +543,17 @@ Planned<RefundPlan> plan_refund_action(const Record& record, const Refund& refun
   if (retries) {
     start_attempt(plan.refund);
   } else {
-    plan.refund.status = RefundStatus::kPaidOutside;
-    plan.refund.failure.clear();
+    mark_paid_outside(plan.refund);
   }
+  return plan;
+}
+
+RefundPlan plan_failure_of_overpayment(Refund refund) {
+  const int64_t overpaid_minor = std::exchange(refund.overpaid_minor, 0);
+  RefundPlan plan = separate_settled(std::move(refund), overpaid_minor);
+  Refund& paid = plan.rest ? *plan.rest : plan.refund;
+  mark_paid_outside(paid);
+  paid.net_of_disputes = true;
   return plan;
 }
 

@@ -117,9 +117,13 @@ struct RefundPlan {
 Planned<RefundPlan> plan_refund(const Record& record, const RefundRequest& request);
 
 // Returns `refund`, an element of record.refunds, as it is after the action. A new attempt has an
-// empty id.
+// empty id. The assignment of a larger unmatched refund instead returns a new refund of that
+// amount, and `refund` is among the reduced ones.
 Planned<RefundPlan> plan_refund_action(const Record& record, const Refund& refund,
                                        const RefundAction& action, base::WallMs now_ms);
+
+// Makes the overpaid part of a refund that has just failed a refund that is paid outside.
+RefundPlan plan_failure_of_overpayment(Refund refund);
 
 // Returns the refunds that were marked as paid outside for a lost dispute in `before`, and are owed
 // again in `after`, which differs only in its disputes.

@@ -278,7 +278,7 @@ TEST(PlanRefundAction, RetryAndPaidOutsideNeedFailureOrADayAndAFreshList) {
   }
 }
 
-TEST(PlanRefundAction, AssignedRefundMustBeUnmatchedAndNotLarger) {
+TEST(PlanRefundAction, AssignedRefundMustBeUnmatchedAndFitThePayment) {
   Record record = priced({{1000, 1}});
   take(record, {.all = true});
   record.unmatched_refunds = {{"re_large", 1001}, {"re_equal", 1000}};
@@ -306,6 +306,38 @@ TEST(PlanRefundAction, AssignedPartLeavesOnlyTheRestOwed) {
     EXPECT_EQ(owed_minor(record), rest_minor);
     EXPECT_EQ(balance_of(record).refundable.gross_minor, 9000);
   }
+}
+
+TEST(PlanRefundAction, LargerAssignedRefundPaysTheRefundAndItsExcessIsBooked) {
+  for (const auto status : {RefundStatus::kFailed, RefundStatus::kRequested, RefundStatus::kUnknown,
+                            RefundStatus::kPaidOutside}) {
+    Record record = priced({{1000, 1, 7000}, {9000, 1, 19000}}, {}, 490);
+    const Part paid = balance_of(record).refundable;
+    take(record, copies("0"));
+    record.refunds[0].status = status;
+    record.unmatched_refunds = {{"re_1", 1490}};
+    store(record, plan_refund_action(record, record.refunds[0], {Kind::kAssign, "re_1"}, 0));
+    EXPECT_EQ(record.refunds.at(1).attempts.at(0).amount_minor, 1490);
+    EXPECT_EQ(record.refunds[0].status, RefundStatus::kPaidOutside) << "it must not be sent";
+    const Balance balance = balance_of(record);
+    EXPECT_EQ(owed_minor(record), 0);
+    EXPECT_EQ(balance.refundable.gross_minor, 9000);
+    EXPECT_EQ(balance.lines[0].to_ship, 0u);
+    EXPECT_EQ(balance.lines[0].due_minor, 0);
+    take(record, {.all = true});
+    EXPECT_EQ(balance_of(record).refunded, paid);
+  }
+}
+
+TEST(PlanRefundAction, LargerAssignedRefundAlsoPaysOtherRefundsIfNothingElseIsLeft) {
+  Record record = priced({{1000, 1}, {9000, 1}});
+  take(record, copies("0"));
+  take(record, copies("1"));
+  for (Refund& refund : record.refunds) refund.status = RefundStatus::kFailed;
+  record.unmatched_refunds = {{"re_1", 4000}};
+  store(record, plan_refund_action(record, record.refunds[0], {Kind::kAssign, "re_1"}, 0));
+  EXPECT_EQ(owed_minor(record), 6000);
+  EXPECT_EQ(balance_of(record).refunded.gross_minor, 10000);
 }
 
 TEST(PlanRefund, BookingReducesARefundThatFailedOrWasPaidOutsideWithoutSendingIt) {

@@ -13,7 +13,7 @@ namespace bookstore::fulfilment {
 BOOST_DESCRIBE_STRUCT(Record, (), (order, language, email_version, anonymised, hidden))
 BOOST_DESCRIBE_STRUCT(Refund, (),
                       (id, created_at_ms, reason, status_changed_at_ms, failure, names_book,
-                       net_of_disputes))
+                       net_of_disputes, overpaid_minor))
 BOOST_DESCRIBE_STRUCT(RefundPart, (), (book_id, unshipped, returned, restocked))
 BOOST_DESCRIBE_STRUCT(UnmatchedRefund, (), (provider_refund_id, amount_minor))
 BOOST_DESCRIBE_STRUCT(Dispute, (), (id, reason, amount_minor, label_pending))
@@ -118,7 +118,7 @@ constexpr RecordRead kRecordReads[] = {
     {{"SELECT order_id, refund_id AS id, reason, amount_minor, status, failure, attempt_ids, "
       "attempt_amounts, assigned_refund_ids, created_at, status_changed_at, book_id, "
       "unshipped, returned, restocked, goods_minor, goods_tax_minor, delivery_minor, "
-      "delivery_tax_minor, names_book, net_of_disputes "
+      "delivery_tax_minor, names_book, net_of_disputes, overpaid_minor "
       "FROM orders.refund JOIN orders.refund_part USING (refund_id) "
       "WHERE order_id = ANY($1::text[]) ORDER BY created_at, refund_id, book_id"},
      read_refund_part},

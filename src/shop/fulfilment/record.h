@@ -78,6 +78,8 @@ struct Refund {
   bool names_book = false;              // An amount for the book of its only part.
   // The amount is owed, or was paid, in addition to the lost disputes (B5).
   bool net_of_disputes = false;
+  // The part of a booked refund that the buyer had also received outside the provider (B4).
+  int64_t overpaid_minor = 0;
 };
 
 // A refund that the provider lists and that belongs to no attempt (B4).

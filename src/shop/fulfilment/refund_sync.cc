@@ -142,6 +142,13 @@ absl::StatusOr<Record> apply_provider_state(postgres::Pool& pool, const Record& 
   if (changes.empty()) return record;
   const auto store = [&](Change& change) -> std::optional<Rejection> {
     for (const Refund& changed : changes.refunds) {
+      if (changed.status == RefundStatus::kFailed && changed.overpaid_minor > 0) {
+        const RefundPlan plan = plan_failure_of_overpayment(changed);
+        store_changed_refund(change, plan, pool.clock());
+        if (plan.refund.status == RefundStatus::kFailed)
+          change.record_refund("failed", plan.refund);
+        continue;
+      }
       change.update_refund(changed);
       if (changed.status != RefundStatus::kPending)
         change.record_refund(to_text(changed.status), changed);

@@ -24,7 +24,7 @@ constexpr Statement kRecordChange{"SELECT orders.record_change($1, $2, $3::jsonb
 constexpr Statement kUpdateRefund{
     "UPDATE orders.refund SET status = $2, failure = $3, attempt_ids = $4, "
     "assigned_refund_ids = $5, attempt_amounts = $6, amount_minor = $7, net_of_disputes = $8, "
-    "status_changed_at = now() WHERE refund_id = $1"};
+    "overpaid_minor = $9, status_changed_at = now() WHERE refund_id = $1"};
 
 // A row of Command::find_key.
 struct UsedKey {
@@ -107,8 +107,9 @@ void Change::update_refund(const Refund& refund) {
     assigned.push_back(attempt.assigned_refund_id);
     amounts.push_back(attempt.amount_minor);
   }
-  writes.add(kUpdateRefund, {refund.id, to_text(refund.status), refund.failure, ids, assigned,
-                             amounts, refund.amount.gross_minor, refund.net_of_disputes});
+  writes.add(kUpdateRefund,
+             {refund.id, to_text(refund.status), refund.failure, ids, assigned, amounts,
+              refund.amount.gross_minor, refund.net_of_disputes, refund.overpaid_minor});
 }
 
 void Change::record_refund(std::string_view event, const Refund& refund) {
@@ -158,8 +159,9 @@ constexpr Statement kUpdateEmail{
 // days do not change.
 constexpr Statement kInsertRefund{R"(
   INSERT INTO orders.refund (refund_id, order_id, reason, amount_minor, status, failure, attempt_ids,
-    assigned_refund_ids, names_book, net_of_disputes, request_key, request_hash, created_at)
-  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, sha256(nullif($11::bytea, '')),
+    assigned_refund_ids, names_book, net_of_disputes, overpaid_minor, request_key, request_hash,
+    created_at)
+  VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $14, sha256(nullif($11::bytea, '')),
     sha256(nullif($12::bytea, '')), coalesce(
       (SELECT created_at + interval '1 microsecond' FROM orders.refund WHERE refund_id = $13),
       clock_timestamp())))"};
@@ -247,20 +249,17 @@ void insert_refund(Change& change, Refund& refund, const RequestKey& key,
     attempt_ids.push_back(attempt.id);
     assigned.push_back(attempt.assigned_refund_id);
   }
-  change.writes.add(
-      kInsertRefund,
-      {refund.id, change.order.order.id.value, refund.reason, refund.amount.gross_minor,
-       to_text(refund.status), refund.failure, attempt_ids, assigned, refund.names_book,
-       refund.net_of_disputes, Bytes{key.key}, Bytes{key.request}, origin_id});
+  change.writes.add(kInsertRefund,
+                    {refund.id, change.order.order.id.value, refund.reason,
+                     refund.amount.gross_minor, to_text(refund.status), refund.failure, attempt_ids,
+                     assigned, refund.names_book, refund.net_of_disputes, Bytes{key.key},
+                     Bytes{key.request}, origin_id, refund.overpaid_minor});
   store_parts(change, refund);
   change.order.refunds.push_back(refund);
 }
 
-std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
-                                    const RefundRequest& request, const base::Clock& clock) {
-  auto planned = plan_refund(change.order, request);
-  if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
-  RefundPlan& plan = std::get<RefundPlan>(planned);
+void store_new_refund(Change& change, const RequestKey& key, RefundPlan plan,
+                      const base::Clock& clock) {
   for (const Refund& reduced : plan.reduced) store_changed_refund(change, {reduced}, clock);
   insert_refund(change, plan.refund, key, "", clock);
   change.id = plan.refund.id;
@@ -273,6 +272,13 @@ std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
   // The shop cannot tell which books a withdrawal covers, so the owner closes a partial one.
   const Balance left = balance_of(change.order);
   if (!has_copies_left(left) && left.refundable.gross_minor == 0) close_open_withdrawal(change);
+}
+
+std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
+                                    const RefundRequest& request, const base::Clock& clock) {
+  auto planned = plan_refund(change.order, request);
+  if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
+  store_new_refund(change, key, std::get<RefundPlan>(std::move(planned)), clock);
   return std::nullopt;
 }
 
@@ -397,7 +403,12 @@ absl::StatusOr<Outcome> act_on_refund(postgres::Pool& pool, const Target& target
     auto planned = plan_refund_action(change.order, *found, action, pool.clock().wall_ms());
     if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
     change.id = refund_id;
-    store_changed_refund(change, std::get<RefundPlan>(std::move(planned)), pool.clock());
+    RefundPlan& plan = std::get<RefundPlan>(planned);
+    if (plan.refund.id.empty()) {
+      store_new_refund(change, {}, std::move(plan), pool.clock());
+    } else {
+      store_changed_refund(change, std::move(plan), pool.clock());
+    }
     return std::nullopt;
   });
 }

@@ -215,6 +215,35 @@ TEST_F(FulfilmentStore, BookingBeyondWhatIsRefundableReducesTheBlockedRefund) {
   EXPECT_TRUE(after.unmatched_refunds.empty());
 }
 
+TEST_F(FulfilmentStore, AssignmentOfALargerRefundLeavesNothingOwed) {
+  const std::string id = refund_now({.amount_minor = 400}).id;
+  report(RefundStatus::kFailed);
+  apply({.unmatched = {{"re_1", 599}}});
+  const RefundAction assign{RefundAction::Kind::kAssign, "re_1"};
+  ASSERT_EQ(problem(act_on_refund(pool(), current(), id, assign, deadline())), "ok");
+  EXPECT_EQ(record().refunds.at(1).attempts.at(0).amount_minor, 599);
+  EXPECT_EQ(balance_of(record()).refundable.gross_minor, 2000);
+  EXPECT_TRUE(record().unmatched_refunds.empty());
+  EXPECT_EQ(failed_refunds(), 0);
+}
+
+TEST_F(FulfilmentStore, PaymentOutsideIsNotOwedAgainIfABookingThatReplacedItFails) {
+  for (const int64_t outside_minor : {2000, 2599}) {
+    id_ = completed_order();
+    const std::string id = refund_now({.amount_minor = outside_minor}).id;
+    report(RefundStatus::kFailed);
+    ASSERT_OK(act_on_refund(pool(), current(), id, {RefundAction::Kind::kPaidOutside}, deadline()));
+    apply({.unmatched = {{"re_1", 2599}}});
+    const Record booked = refund_now({.amount_minor = 2599, .provider_refund_id = "re_1"}).record;
+    const Record after = apply({{{booked.refunds.at(1).attempts.at(0).id, RefundStatus::kFailed}}});
+    std::map<RefundStatus, int64_t> sums_minor;
+    for (const Refund& refund : after.refunds)
+      sums_minor[refund.status] += refund.amount.gross_minor;
+    EXPECT_EQ(sums_minor[RefundStatus::kPaidOutside], outside_minor);
+    EXPECT_EQ(sums_minor[RefundStatus::kFailed], 2599 - outside_minor);
+  }
+}
+
 TEST_F(FulfilmentStore, LostDisputeSettlesAFailedRefundUntilItIsReversed) {
   refund_now({.amount_minor = 400});
   report(RefundStatus::kFailed);

@@ -55,7 +55,7 @@ function RefundItem({ refund, ...props }: ActionProps & { refund: Refund }) {
   return (
     <li>
       {amount.minor === 0 ? (
-        <p>No money was left to refund.</p>
+        <p>{status === 'paid_outside' ? 'A later refund includes this money.' : 'No money was left to refund.'}</p>
       ) : (
         <p>
           <b>{money(amount)}</b>, including {money(tax)} tax:{' '}
@@ -126,7 +126,7 @@ function UnmatchedRefundNotice({ unmatched, ...props }: ActionProps & { unmatche
   const { id, amount } = unmatched;
   const [booking, setBooking] = useState(false);
   const notice = useRef<HTMLDivElement>(null);
-  const fits = (refund: Refund) => refund.actions.includes('assign') && refund.amount.minor >= amount.minor;
+  const fits = (refund: Refund) => refund.actions.includes('assign');
   const assignments = props.fulfilment.refunds.filter(fits).map((refund) => ({
     name: `Assign to the refund of ${money(refund.amount)} (${date(refund.created_at)})`,
     path: `refunds/${refund.id}/assign`,
@@ -137,7 +137,7 @@ function UnmatchedRefundNotice({ unmatched, ...props }: ActionProps & { unmatche
     setBooking(
       assignments.length === 0 ||
         confirm(
-          'If this has paid all or a part of an existing refund, assign it instead. Otherwise the customer may receive both. Continue?',
+          'If this has paid an existing refund, even in part or with more, assign it instead. Otherwise the customer may receive both. Continue?',
         ),
     );
   return (

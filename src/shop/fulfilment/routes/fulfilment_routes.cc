@@ -465,7 +465,8 @@ constexpr api::Route kAssignRefund{
     .summary = "Assign an unmatched refund",
     .description =
         "Records that one of the order's unmatched refunds has paid this refund. If it has paid "
-        "only a part, the rest becomes a new refund that is still owed.",
+        "only a part, the rest becomes a new refund that is still owed. If it is larger, a new "
+        "refund of its amount replaces the money of this one.",
     .scope = operators::kOrders,
     .audit = "refund.assign",
     .parameters = {{"id", "string"}},

@@ -462,6 +462,13 @@ TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
   EXPECT_EQ(updates.back().total, 350u);
 }
 
+TEST_F(ImportTest, BookThatIsAddedAgainWithoutACountReportsItsOldOne) {
+  load("id,title,price,currency,stock\na,Odes,5,EUR,4\n");
+  load("id,status\na,draft\n");
+  EXPECT_EQ(load("id,title,price,currency\na,Odes,5,EUR\n").warnings.items.at(0).reason,
+            "stock: is missing, so the book keeps its count from before its removal: 4");
+}
+
 TEST_F(ImportTest, PossiblyIncompleteFileNeitherRemovesNorMixesBooks) {
   const std::string header = "id,isbn,title,price,currency,stock\n";
   const ImportReport first = load(header + "a,0261103571,Odes,5,EUR,\nb,,Maps,5,EUR,1\n");

@@ -262,11 +262,20 @@ class ImportBatch {
     for (const RowProblem& warning : record.warnings)
       report_.warnings.add(message(record, warning));
     if (match.stored == nullptr && !row.stock && !options_.supplier_feed)
-      report_.warnings.add(message(record, {"stock", "is missing, so the new book has no copies"}));
+      report_.warnings.add(message(record, {"stock", missing_stock_warning(match.id)}));
     imported_.emplace(match.id, record.line);
     withdrawn_.erase(match.id);
     books_[match.id] = row.book;
     accepted_[match.id] = std::move(row);
+  }
+
+  // The stock of a book outlasts its removal from the catalogue.
+  std::string missing_stock_warning(const std::string& id) const {
+    const auto count = counts_.find(id);
+    if (count == counts_.end() || count->second.on_hand == 0)
+      return "is missing, so the new book has no copies";
+    return "is missing, so the book keeps its count from before its removal: " +
+           std::to_string(count->second.on_hand);
   }
 
   void describe(const BookRow& row, const Book* stored) {

@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import time
 
 import pytest
@@ -12,7 +13,6 @@ import pytest
 from support.failover_shop import SERVICES, FailoverShop, send_signal
 from support.fault_proxy import FaultProxy
 from support.paths import BIN
-from support.ports import free_port
 from support.recovery_shop import copy
 from support.shop_client import read_metrics, request
 from support.slow_shop import EXECUTORS, SlowShop, process_tree
@@ -107,9 +107,14 @@ def test_payment_without_its_provider_beside_a_spare(platform, start_shop):
         shop.check_all_orders_complete()
 
 
-def test_shop_starts_without_its_provider_and_is_not_ready(platform):
-    output = platform.up(*stripe_options(platform, f"http://127.0.0.1:{free_port()}"))
-    assert "WARNING: orders cannot be paid" in output and "ready in" not in output
+@pytest.mark.parametrize("fault", ["refuses connections", "never responds"])
+def test_shop_starts_without_its_provider_and_is_not_ready(platform, fault):
+    with socket.socket() as stripe:
+        stripe.bind(("127.0.0.1", 0))
+        if fault == "never responds":
+            stripe.listen()
+        output = platform.up(*stripe_options(platform, f"http://127.0.0.1:{stripe.getsockname()[1]}"))
+    assert "WARNING: payment cannot use Stripe" in output and "ready in" not in output
     wait_for(lambda: request(platform, "GET", "/readyz").status == 503, "an unready shop")
     assert request(platform, "GET", "/readyz/local").status == 200
     assert "payment is degraded: stripe" in platform.run("status", check=False)

@@ -110,7 +110,7 @@ std::pair<ClusterState, std::string> assess_member(const ObservedMember& member,
   if (entry == leader.members().end() && active && status.has_log())
     return {ClusterState::kDegraded,
             absl::StrCat(name, " was removed from the cluster; to add it again, run './bookstore ",
-                         "cluster add ", id, " HOST:PORT'")};
+                         "cluster add ", id, " ", member.address, "'")};
   if (!status.not_ready_reason().empty())
     return {status.disk_full() ? ClusterState::kDegraded : ClusterState::kPending,
             absl::StrCat(name, " is not ready: ", status.not_ready_reason())};
@@ -125,6 +125,7 @@ std::vector<ObservedMember> observe_members(executor_client::Client& client,
                                             const StartFailureLookup& start_failure,
                                             base::Deadline deadline) {
   std::vector<ObservedMember> members(addresses.size());
+  for (size_t i = 0; i < members.size(); ++i) members[i].address = addresses[i];
   // The client also calls addresses from the log. In a copied state folder, those belong to the
   // original platform.
   for (const executor_client::MemberStatus& reply : client.status({deadline})) {

@@ -29,6 +29,7 @@ std::string executor_name(int member);
 struct ObservedMember {
   std::optional<contracts::executor::StatusReply> status = {};  // unset if it did not respond
   std::string start_failure = {};  // why it exited; set only if it did not respond
+  std::string address = {};
 };
 
 struct ClusterAssessment {

@@ -22,14 +22,6 @@ std::string expected_closure(const ClusterAssessment& cluster, const PlatformOpt
   return "";
 }
 
-// The orchestrator knows only that payment is NOT_SERVING. Payment's own checks have the reason.
-std::string payment_problem(const Endpoints& endpoints, const base::Clock& clock) {
-  const auto port = static_cast<uint16_t>(endpoints.grpc.at("payment") + kMetricsPortOffset);
-  auto issues = failing_checks(port, clock);
-  return issues.contains("stripe") ? issues["stripe"].reason
-                                   : "'./bookstore status' shows the state of payment";
-}
-
 }  // namespace
 
 // Returns the problems that start() has tolerated, the most important one last.
@@ -38,8 +30,9 @@ std::vector<std::string> Platform::startup_problems() const {
   if (!expected_closure(cluster_, options_).empty()) problems.pop_back();
   auto issues = failing_checks(endpoints_.orchestrator_metrics_port(), clock_);
   if (issues.contains("breakers")) problems.insert(problems.begin(), issues["breakers"].reason);
-  if (issues["payment"].code == base::HealthIssue::kFailing)
-    problems.push_back("orders cannot be paid: " + payment_problem(endpoints_, clock_));
+  const auto payment = static_cast<uint16_t>(endpoints_.grpc.at("payment") + kMetricsPortOffset);
+  if (const base::HealthIssue stripe = failing_checks(payment, clock_)["stripe"]; !stripe.empty())
+    problems.push_back("payment cannot use Stripe: " + stripe.reason);
   if (issues["postgresql"].code == "writes_failing")
     problems.push_back(issues["postgresql"].reason);
   if (cluster_.state != ClusterAssessment::State::kClosed &&

@@ -71,8 +71,11 @@ FailingChecks failing_checks(uint16_t port, const base::Clock& clock) {
 bool has_started(uint16_t port, bool known_closed, const base::Clock& clock) {
   const auto readyz = fetch_readyz(port, clock);
   if (!readyz.ok()) return false;
-  if (readyz->status == 200) return true;
   const FailingChecks issues = parse_failing_checks(readyz->body);
+  // Payment is ready without Stripe, but the summary of the start needs that check's result.
+  if (issues.contains("stripe") && issues.at("stripe").code == base::HealthIssue::kNotChecked)
+    return false;
+  if (readyz->status == 200) return true;
   // A service that is still starting has not registered all of its checks.
   if (issues.contains("process")) return false;
   const auto any_has = [&](std::string_view code) {

@@ -56,8 +56,8 @@ absl::StatusOr<std::vector<SampledQuery>> sample_queries(postgres::Pool& pool,
   std::vector<SampledQuery> samples;
   for (const postgres::Row& row : rows.rows_or_die()) {
     std::string query = row.text("title");
-    if (samples.size() % 2 == 1) {
-      const std::string description = row.text("description");
+    const std::string description = row.text("description");
+    if (samples.size() % 2 == 1 && !description.empty()) {
       query =
           description.substr(0, description.find(' ', std::min<size_t>(60, description.size())));
     }

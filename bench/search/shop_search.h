@@ -14,7 +14,8 @@ namespace bookstore::bench {
 class ShopSearch {
  public:
   // `url` is the shop's address without a trailing slash.
-  explicit ShopSearch(const std::string& url) : url_(url), client_(url, {}, clock_) {}
+  explicit ShopSearch(const std::string& url)
+      : url_(url), client_(url, http::UserAgentOptions(), clock_) {}
 
   struct Result {
     std::vector<std::string> books;  // The first ten ids.

@@ -15,6 +15,13 @@ test('search updates on each keystroke and matches word prefixes', async (t) => 
   await page.getByRole('link', { name: 'A Wizard of Earthsea' }).waitFor();
 });
 
+test('a corrected search says that the typed words found nothing', async (t) => {
+  const page = await visit(t, '/?q=the+hobit');
+  await page.getByText('Nothing found for “the hobit”. 1 book for “the hobbit”.').waitFor();
+  await searchBox(page).fill('a whale that a captain pursues to his ruin');
+  await page.getByText('Closest matches', { exact: true }).waitFor();
+});
+
 for (const [subject, path, api] of [
   ['search', '/?q=left+hand+of+darkness', /v1\/books\?q=/],
   ['book page', '/books/bk_0267', '**/v1/books/bk_0267'],

@@ -16,7 +16,7 @@ sold,9783161484100,The Salt Meadow,Ida Falk,paperback,good,2,0,2025,,,,
 german,,Die Salzwiese,Ida Falk,paperback,new,14,5,2025,,,,The Salt Meadow
 reverse,,Meadow Salt,Ida Falk,paperback,new,10,5,2001,,yes,,
 best,,The Things We Canned,Ida Falk,paperback,new,11,5,2002,1,,,
-third,,Quiet Harbours,Ida Falk,paperback,new,13,5,2003,,,,
+third,,Quiet Harbours,Ida Falk,paperback,new,13,9,2003,,,,
 supplier,,Unbought Winters,Ida Falk,paperback,new,10,0,2026,2,,,
 embargo,,Secret Summers,Ida Falk,paperback,new,10,5,2026,3,yes,2090-01-01,
 """
@@ -90,10 +90,15 @@ def test_filter_selects_offer_of_work(get):
 
 @pytest.mark.parametrize(
     "query, expected",
-    [('"salt meadow"', ["paper"]), ("falk „meadow salt“", ["reverse"]), ('"salt mead"', []), ('"?"', [])],
+    [('"salt meadow"', ["paper"]), ("falk „meadow salt“", ["reverse"]), ('"?"', [])],
 )
 def test_phrase_needs_its_words_in_order(get, query, expected):
     assert [book["id"] for book in get(q=query, group="work")["items"]] == expected
+
+
+def test_phrase_that_no_book_has_finds_its_words(get):
+    page = get(q='"salt mead"', group="work")
+    assert (ids(page["items"])[0], page["did_you_mean"]) == ("paper", "salt mead")
 
 
 def test_available_and_popular_books_lead_equal_matches(get):
@@ -110,5 +115,8 @@ def test_suggestions_are_the_other_available_works_with_prices(get, path, parame
 def test_highlights_are_available_and_follow_sales(get, shop):
     lists = {name: ids(books) for name, books in get("/highlights").items()}
     assert (lists["picks"], lists["bestsellers"], lists["new_books"][0]) == (["reverse"], ["best", "paper"], "paper")
-    finished_order(shop, checkout(shop, checkout_body(book="third")))
+    orders = [checkout(shop, checkout_body(book="third")) for _ in range(5)]
+    assert {finished_order(shop, order)["status"] for order in orders} == {"completed"}
     wait_for(lambda: ids(get("/highlights")["bestsellers"]) == ["third", "best", "paper"], "the new bestseller")
+    request(shop, "POST", f"/v1/orders/{orders[0].json['id']}/cancel", token=orders[0].json["customer_token"])
+    wait_for(lambda: ids(get("/highlights")["bestsellers"]) == ["best", "paper"], "the loss of the fifth buyer")

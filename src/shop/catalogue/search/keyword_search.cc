@@ -64,7 +64,8 @@ const FilteredStatement& scoring_statement() {
   static const FilteredStatement statement(R"(
     WITH normalized AS MATERIALIZED (SELECT catalogue.plain($6) AS query_text),
     candidate AS (
-      SELECT b.book_id, b.title, b.language, b.plain_title, b.sort_title, b.stocked, b.sales_rank, b.work_id, b.condition,
+      SELECT b.book_id, b.title, b.language, b.plain_title, b.sort_title, b.stocked, b.sales_rank,
+        b.work_id, b.condition,
         b.search @@ $8::tsquery AS by_author, b.search @@ $9::tsquery AS by_name, )" +
                                                coverage_sql() + R"( AS share,
         ts_rank('{0,0,1,1}', b.search, $7::tsquery) / greatest(length(b.plain_title), 1) AS titled
@@ -408,7 +409,8 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_with_qualifiers(
   const Match best = best_book(rest).match;
   if (best == Match::kRelated) return rest;
   BOOKSTORE_ASSIGN_OR_RETURN(Result whole, search_corrected(query, filters, deadline));
-  if (best_book(whole).match >= std::min(best, Match::kTitle)) return whole;
+  const bool corrects_more = !whole.corrected_query.empty() && rest.corrected_query.empty();
+  if (best_book(whole).match >= std::min(best, Match::kTitle) && !corrects_more) return whole;
 
   Filters wanted = filters;
   if (!wanted.binding) wanted.binding = split.binding;

@@ -124,6 +124,13 @@ TEST_F(KeywordSearchTest, QualifierThatIsPartOfATitleIsRequired) {
   EXPECT_THAT(matching_ids("the jungle paperback"), ElementsAre("sinclair", "kipling"));
 }
 
+TEST_F(KeywordSearchTest, QualifierIsNotCorrectedIfTheOtherWordsMatch) {
+  put({book("brook", "The Silver Brook", "Uma Roy", "en", "tales", ""),
+       book("spoon", "The Silver Spoon", "Lev Orn", "en", "cooking", "")});
+  EXPECT_EQ(search("silver book").corrected_query, "");
+  EXPECT_EQ(matching_ids("silver book").size(), 2u);
+}
+
 TEST_F(KeywordSearchTest, OffersWithTheNamedBindingComeFirst) {
   std::vector<Book> books = {book("a-soft", "Tides", "Ida Falk", "en", "nature", ""),
                              book("b-hard", "Tides", "Ida Falk", "en", "nature", "")};

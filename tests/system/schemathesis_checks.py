@@ -51,8 +51,13 @@ def converted(value, name=None):
 @schemathesis.hook
 def filter_failure(ctx, failure, case, response):
     """The server may accept a body that matches the schema only after its conversions."""
-    if not isinstance(failure, AcceptedNegativeData) or converted(case.body) == case.body:
+    if not isinstance(failure, AcceptedNegativeData):
+        return True
+    # In any media type but JSON, the server receives a number as the text of its digits.
+    is_text = type(case.body) in (int, float, bool) and "json" not in case.media_type
+    body = str(case.body) if is_text else converted(case.body)
+    if body == case.body:
         return True
     schema = case.operation.definition.raw["requestBody"]["content"][case.media_type]["schema"]
     components = {"components": case.operation.schema.raw_schema["components"]}
-    return not jsonschema_rs.is_valid(schema | components, converted(case.body))
+    return not jsonschema_rs.is_valid(schema | components, body)

@@ -3,7 +3,7 @@
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'react';
 import { readBooks, type BookPage } from './api';
 import { ActiveFilters, Filters } from './filters';
-import { describeResults, formatResultCount, useBooks } from './search_results';
+import { describeResults, useBooks } from './search_results';
 import { t } from './messages';
 import { Highlights } from './home';
 import { EmptyResults } from './empty_results';

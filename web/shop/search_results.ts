@@ -125,7 +125,7 @@ export function useBooks(query: URLSearchParams) {
 }
 
 // Related books are not counted.
-export function formatResultCount({
+function formatResultCount({
   items,
   next_cursor,
   total,

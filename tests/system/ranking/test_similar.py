@@ -40,11 +40,14 @@ def ids(items):
     return [item["book_id"] for item in items]
 
 
-def test_most_sample_books_have_full_lists_and_childrens_books_stay_in_their_audience(shop):
+def test_most_english_books_have_full_lists_and_all_keep_their_language_and_audience(shop):
     wait_until_indexed(shop)
     lists = {book_id: ids(similar(shop, book_id)) for book_id in SAMPLE}
-    assert sum(len(books) == 6 for books in lists.values()) >= 0.75 * len(SAMPLE)
+    # The sample has at most ten books in each other language.
+    english = [book_id for book_id, book in SAMPLE.items() if book["language"] == "en"]
+    assert sum(len(lists[book_id]) == 6 for book_id in english) >= 0.85 * len(english)
     for book_id, books in lists.items():
+        assert {SAMPLE[other]["language"] for other in books} <= {SAMPLE[book_id]["language"]}
         if "children" in SAMPLE[book_id]["subjects"].split(";"):
             for other in books:
                 assert {"children", "young adult", "picture book"} & set(SAMPLE[other]["subjects"].split(";"))

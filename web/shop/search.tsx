@@ -204,7 +204,13 @@ export function Search() {
   }, [isHome]); // Without the highlights, the list moves to the top.
   return (
     <main id="main" className="home" tabIndex={-1}>
-      <SearchBox page={page} pageQuery={pageQuery} offline={offline} {...queryProps} onEnter={() => books.current?.focus()} />
+      <SearchBox
+        page={page}
+        pageQuery={pageQuery}
+        offline={offline}
+        {...queryProps}
+        onEnter={() => books.current?.focus()}
+      />
       {isHome && <Highlights />}
       <Filters page={page} {...queryProps} />
       <section id="books" ref={books} aria-labelledby="books-title" tabIndex={-1}>

@@ -201,11 +201,11 @@ double total_weight(const TextMatch& match) {
   return std::accumulate(match.weights.begin(), match.weights.end(), 0.0);
 }
 
-// `row` is from scoring_statement().
-Match read_match(const postgres::Row& row, const TextMatch& match,
-                 std::span<const QueryTerm> terms) {
+// `row` is from scoring_statement(). `is_full_name` is as in SearchContext.
+Match read_match(const postgres::Row& row, const TextMatch& match, std::span<const QueryTerm> terms,
+                 bool is_full_name) {
   const double share = row.real("share");
-  if (row.boolean("has_title") && row.boolean("by_name")) return Match::kTitle;
+  if (row.boolean("has_title") && row.boolean("by_name") && !is_full_name) return Match::kTitle;
   // "the king of" names no author, unless the stop words are part of the name.
   if (row.boolean("by_author") &&
       (share > 1 / kFullCoverage || std::ranges::none_of(terms, &QueryTerm::stop_word)))
@@ -248,6 +248,8 @@ struct KeywordSearch::SearchContext {
   const ParsedQuery parsed;
   const std::string folded_query;
   bool may_lack_stock = false;  // A lookup reached its limit with books that have no copies.
+  // An author has all words of the query, so "el james" does not mean the title "James".
+  bool is_full_name = false;
   std::vector<std::vector<Expansion>> substitutes = {};  // Per term; see retry_with_substitution().
 };
 
@@ -281,9 +283,9 @@ absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
   BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     coverage = std::max(coverage, row.real("share"));
     context.may_lack_stock |= row.boolean("may_displace_stock");
-    merge_match(
-        {row.text("book_id"), row.real("score"), read_match(row, match, context.parsed.terms)},
-        result.matches);
+    merge_match({row.text("book_id"), row.real("score"),
+                 read_match(row, match, context.parsed.terms, context.is_full_name)},
+                result.matches);
   }));
   return coverage;
 }
@@ -299,6 +301,7 @@ absl::StatusOr<double> KeywordSearch::add_matches(SearchContext& context, const 
     BOOKSTORE_ASSIGN_OR_RETURN(const double lookup_coverage,
                                score_candidates(context, match, *candidates, result));
     coverage = std::max(coverage, lookup_coverage);
+    context.is_full_name |= candidates == &match.full_name && lookup_coverage > 0;
     if (!context.may_lack_stock) continue;
     SearchContext in_stock = context;
     in_stock.filters.in_stock = true;

@@ -474,7 +474,7 @@ TEST_F(KeywordSearchTest, InitialsThatSpellStopWordIdentifyAuthor) {
   put({book("initials", "A Long Winter in the Hills", "A. S. Marlow", "en", "novel", ""),
        book("joined", "A Long Summer in the Hills", "TJ Marlow", "en", "novel", ""),
        book("other", "Marlow", "Ida Marlow", "en", "novel", "")});
-  EXPECT_EQ(search_ids("as marlow").at(0), "initials");
+  EXPECT_EQ(matching_ids("as marlow").at(0), "initials");
   EXPECT_EQ(search_ids("t. j. marlow").at(0), "joined");
 }
 

@@ -122,7 +122,8 @@ Planned<RefundPlan> plan_refund(const Record& record, const RefundRequest& reque
 Planned<RefundPlan> plan_refund_action(const Record& record, const Refund& refund,
                                        const RefundAction& action, base::WallMs now_ms);
 
-// Makes the overpaid part of a refund that has just failed a refund that is paid outside.
+// Splits a refund that has just failed: its `overpaid_minor` is marked as paid outside, and only
+// the rest is owed again.
 RefundPlan plan_failure_of_overpayment(Refund refund);
 
 // Returns the refunds that were marked as paid outside for a lost dispute in `before`, and are owed

@@ -130,8 +130,9 @@ constexpr Statement kCancellations{R"(
 constexpr Statement kLockCursor{"SELECT FROM suggestions.purchase_cursor FOR UPDATE"};
 
 // Reverses the counting of the order $1, whose demand is $2. $3 is the minimum number of buyers of
-// a pair. All parts see the purchases from before the deletion. The subtraction of logarithms is
-// limited, because rounding can leave nothing of much older purchases.
+// a pair. All subqueries see the purchases from before the deletion. A demand is stored as a
+// logarithm. Its remainder has a lower bound, because rounding can make it zero if the other
+// purchases are much older.
 constexpr Statement kSubtract{R"(
   WITH taken AS (DELETE FROM suggestions.cancellation WHERE order_id = $1),
   deleted AS (
@@ -199,9 +200,8 @@ constexpr Statement kByAuthors{
 
 constexpr Statement kTrending{
     "SELECT b.book_id, b.title, b.authors, b.subjects, "
-    " b.work_id, b.subtitle, b.series, b.volume, b.language, s.free, p.buyers, p.short_demand, "
-    "p.demand, "
-    " p.long_demand "
+    " b.work_id, b.subtitle, b.series, b.volume, b.language, s.free, "
+    " p.buyers, p.short_demand, p.demand, p.long_demand "
     "FROM suggestions.book_buyers p JOIN catalogue.published_books b USING (book_id) "
     "CROSS JOIN suggestions.suggestible_stock(p.book_id) s "
     "WHERE p.buyers >= $2 AND p.book_id <> ALL($1::text[]) "

@@ -39,7 +39,8 @@ class PurchaseStore {
   absl::StatusOr<Progress> count_next(size_t limit, base::Deadline deadline);
   // Reverses the counting of up to `limit` orders that were canceled after their completion, and
   // returns true if more may follow. Concurrent callers subtract an order once. A book that the
-  // customer has bought twice counts only with the first order.
+  // customer has bought twice counts only with the first order. A cursor reset counts a subtracted
+  // order again.
   absl::StatusOr<bool> subtract_canceled(size_t limit, base::Deadline deadline);
   // Recomputes stored scores that are off by more than 1%, and returns how many changed.
   // count_next() only updates the pairs that it counts, but a score also depends on each book's

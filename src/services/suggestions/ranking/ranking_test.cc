@@ -12,9 +12,12 @@
 namespace bookstore::suggestions {
 namespace {
 
-const Book kDune{"dune", "Dune", {"Frank Herbert"}, {"science fiction", "ecology", "politics"},
-                 "",     true};
-const Book kEmma{"emma", "Emma", {"Jane Austen"}, {"classic", "romance"}, "", true};
+const Book kDune{.id = "dune",
+                 .title = "Dune",
+                 .authors = {"Frank Herbert"},
+                 .subjects = {"science fiction", "ecology", "politics"},
+                 .described = true};
+const Book kEmma{"emma", "Emma", {"Jane Austen"}, {"classic", "romance"}, "", /*described=*/true};
 
 Candidate candidate(const std::string& id, std::vector<std::pair<std::string, double>> near,
                     int64_t free = 1) {

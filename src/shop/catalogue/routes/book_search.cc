@@ -348,7 +348,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
   const catalogue::BrowseRequest request_;
   catalogue::SearchPosition position_;
   const base::Deadline deadline_;
-  const bool semantic_wanted_;       // The mode includes it and the query is no number.
+  const bool semantic_wanted_;       // The mode includes it and the query is not a number.
   const bool semantic_requested_;    // Wanted, and the previous page used it too.
   const bool unfiltered_requested_;  // Also search without the filters.
   std::mutex mutex_;                 // Guards the results until all have arrived.

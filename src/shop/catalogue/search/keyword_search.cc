@@ -29,8 +29,8 @@ constexpr size_t kSeriesCandidatesMax = 150;  // Per lookup.
 // Coverage from which a book matches if its whole title is in the query. It exceeds one half, so
 // that "The Secret" does not match "the secret history".
 constexpr double kTitleInQueryCoverageMin = 0.6;
-// A lone term has no other term that confirms its correction. This similarity allows one edit, and
-// two from nine letters.
+// The correction of a one-term query has no other term that confirms it. This similarity allows one
+// edit, or two in a word of at least nine letters.
 constexpr double kLoneTermSimilarityMin = 0.8;
 // A longer query describes a book, so its numbers are not those of a title.
 constexpr ptrdiff_t kTitleWordsMax = 8;
@@ -402,8 +402,9 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search(const std::string& q
   return result;
 }
 
-// Ignores the qualifiers unless the whole query matches as well, as "the jungle book" does. A
-// description of a plot has no match without them either, and so costs only one search.
+// Ignores the qualifiers unless the whole query matches equally well, as "the jungle book" does.
+// The search without them comes first, so that a query without a match, such as a plot, needs only
+// one.
 absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_with_qualifiers(
     const std::string& query, const Filters& filters, base::Deadline deadline) {
   const QualifiedQuery split = split_qualifiers(query);

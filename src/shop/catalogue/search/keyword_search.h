@@ -44,7 +44,7 @@ class KeywordSearch {
     // is spelled as in that book, in lower case without accents.
     std::string corrected_query;
     size_t identified = 0;   // The leading `exact_matches` that were found by id or number.
-    bool by_phrase = false;  // The books have the query's quoted phrases. None of them is related.
+    bool by_phrase = false;  // Only books that contain the query's quoted phrases are returned.
   };
   // Returns the books that match `query` and `filters`. A standard number such as an ISBN matches
   // only the books with that number. Other queries take four database round trips, plus one for a

@@ -113,7 +113,7 @@ TEST_F(KeywordSearchTest, TitleOrAuthorMatchesBesideAQualifier) {
     EXPECT_EQ(matching_ids("dune " + qualifier).at(0), "dune") << qualifier;
     EXPECT_EQ(matching_ids(qualifier + " by camus").at(0), "stranger") << qualifier;
     EXPECT_THAT(matching_ids("ernest hemingway " + qualifier), ElementsAre("sea")) << qualifier;
-    EXPECT_THAT(matching_ids("ernest nobody " + qualifier), IsEmpty()) << qualifier;
+    EXPECT_THAT(matching_ids("ernest shackleton " + qualifier), IsEmpty()) << qualifier;
   }
 }
 

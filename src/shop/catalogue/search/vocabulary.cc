@@ -20,7 +20,7 @@ constexpr char kNearWords[] = R"(
   WHERE (w.word OPERATOR(public.%) a.word OR w.sound = public.dmetaphone(a.word))
     AND w.word !~ '^@' )";
 
-// Tokenizes the query ($1, up to its $3th term that is no stop word) and expands each term to the
+// Tokenizes the query ($1, at most $3 terms other than stop words) and expands each term to the
 // vocabulary words that equal it or one of its stems. A term without such a match expands to words
 // with similar spelling; if it is the last term, which may be incomplete, it also expands to words
 // that start with it. The query's language is detected as the one with the most stop words among

@@ -96,6 +96,32 @@ test('changing the cart in another tab stops the attempt', async (t) => {
   await waitUntilNotPlaced(other);
 });
 
+// Browsers pass changes of localStorage between tabs asynchronously. Until the returned function is called,
+// `page` reads the state as it was.
+async function delayChangesOfOtherTabs(page) {
+  await page.evaluate(() => {
+    const { getItem } = Storage.prototype;
+    const outdated = localStorage.getItem('bookstore');
+    Storage.prototype.getItem = function (key) {
+      return key === 'bookstore' && !window.isUpToDate ? outdated : getItem.call(this, key);
+    };
+  });
+  return () => page.evaluate(() => (window.isUpToDate = true));
+}
+
+test('a retry does not undo a change of the cart that has not reached its tab yet', async (t) => {
+  const { page, shop } = await submitWhileUnavailable(t);
+  const other = await anotherTab(page, '/cart');
+  await other.getByLabel('Copies of Dune').fill('2');
+  const catchUp = await delayChangesOfOtherTabs(page);
+  await other.keyboard.press('Tab');
+  await page.waitForRequest('**/v1/checkout', { timeout: 30_000 }); // The backoff can have grown to 10 s.
+  await catchUp();
+  assert.equal((await storedState(page)).cart.items[0].quantity, 2);
+  await waitUntilStopped(page);
+  assert.deepEqual(shop.orders, []);
+});
+
 test('an attempt does not resume after a day of suspension', async (t) => {
   const { page } = await submitWhileUnavailable(t);
   await page.clock.setFixedTime(Date.now() + 86_400_000);

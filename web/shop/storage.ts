@@ -39,17 +39,21 @@ export interface Recipient {
 export type Rejection = Pick<Problem, 'code' | 'errors' | 'orderId'>;
 export type StopReason = 'stopped' | 'left' | 'cart_changed' | 'gave_up';
 
-// One click on the order button, stored until its outcome is known (ADR 53). Only the tab that has
-// the card details sends requests. Every tab shows the attempt and can stop it.
-export interface SubmitAttempt extends Recipient {
-  id: string;
-  items: Item[]; // Snapshot of the cart, which can change during the attempt.
-  lines: Line[]; // The quantities and prices that were ordered.
-  price?: { totals: OrderTotals; voucher?: string }; // Optional, because stored attempts are not validated.
+// What the sending tab changes with every request. Read it with sendingOf().
+interface Sending {
+  id: string; // Of the attempt.
   // Until this time (epoch ms) the sending tab may send, and no other tab may conclude that the
   // attempt failed.
   leaseUntil: number;
   unanswered: boolean; // A request got no response and may still reach the server.
+}
+
+// One click on the order button, stored until its outcome is known (ADR 53). Only the tab that has
+// the card details sends requests. Every tab shows the attempt and can stop it.
+export interface SubmitAttempt extends Recipient, Sending {
+  items: Item[]; // Snapshot of the cart, which can change during the attempt.
+  lines: Line[]; // The quantities and prices that were ordered.
+  price?: { totals: OrderTotals; voucher?: string }; // Optional, because stored attempts are not validated.
   stop?: StopReason; // Set once no more requests may be sent.
 }
 
@@ -85,6 +89,9 @@ interface StoredState {
 }
 
 const STORAGE_KEY = storageKey('bookstore');
+// A tab sees the writes of other tabs only after a delay. If every request rewrote the whole state, it could undo
+// a stop or a change of the cart, so `Sending` has its own key.
+const SENDING_KEY = storageKey('sending');
 const PLACED_MAX = 50;
 const PLACED_MAX_AGE_MS = 30 * 24 * 3600_000; // The lifetime of a customer token.
 const QUANTITY_MAX = 99;
@@ -102,6 +109,7 @@ let isUnsaved = unsaved !== undefined;
 let storedJson = unsaved?.storedJson ?? null; // The JSON that was last read from or written to localStorage.
 let cachedState = stateOf(unsaved?.state);
 const listeners = new Set<() => void>();
+const notifyListeners = () => listeners.forEach((listener) => listener());
 
 // Returns false if the state will be lost when this tab is closed.
 export const isPersistent = () => !isUnsaved;
@@ -137,7 +145,33 @@ function change(transform: (state: StoredState) => StoredState): void {
   cachedState = transform(read());
   isUnsaved = !write(cachedState);
   saveInTab('unsaved', isUnsaved ? { storedJson, state: cachedState } : undefined);
-  for (const listener of listeners) listener();
+  notifyListeners();
+}
+
+// Returns the latest values that the sending tab has stored for `attempt`.
+export function sendingOf({ id, leaseUntil, unanswered }: SubmitAttempt): Sending {
+  try {
+    const sending = parseObject<Sending>(localStorage.getItem(SENDING_KEY));
+    if (sending?.id === id) return sending;
+  } catch {
+    /* Storage is blocked. */
+  }
+  return { id, leaseUntil, unanswered };
+}
+
+// Returns false if `sending` was not written. A failed write leaves no outdated value behind.
+function writeSending(sending: Sending): boolean {
+  try {
+    try {
+      localStorage.setItem(SENDING_KEY, JSON.stringify(sending));
+      return true;
+    } catch {
+      localStorage.removeItem(SENDING_KEY);
+    }
+  } catch {
+    /* Storage is blocked. */
+  }
+  return false;
 }
 
 // Calls `listener` after a change in this or another tab. Returns a function that unsubscribes.
@@ -157,8 +191,12 @@ export const store = { read, change, subscribe };
 // Deletes the stored state and the saved checkout form. Returns the previous state, for undo.
 export function clearStore(): StoredState {
   const previous = read();
+  const { cart } = previous;
+  // Expire the lease, so that an undo resolves the attempt instead of waiting for a sender.
+  const press = cart?.press && { ...cart.press, ...sendingOf(cart.press), leaseUntil: 0 };
   try {
     localStorage.removeItem(STORAGE_KEY); // Works even if writing fails.
+    localStorage.removeItem(SENDING_KEY);
     storedJson = null;
   } catch {
     /* Storage is blocked, so there is nothing to remove. */
@@ -167,9 +205,7 @@ export function clearStore(): StoredState {
   saveInTab('typed');
   saveInTab('method');
   saveInTab('link');
-  // Expire the lease, so that an undo resolves the attempt instead of waiting for a sender.
-  const { cart } = previous;
-  return cart?.press ? { ...previous, cart: { ...cart, press: { ...cart.press, leaseUntil: 0 } } } : previous;
+  return { ...previous, cart: cart && { ...cart, press } };
 }
 export const useStore = () => useSyncExternalStore(subscribe, read);
 
@@ -247,6 +283,9 @@ export const cart = {
   clearRejection: () => changeCart((current) => ({ ...current, untold: undefined })),
 };
 
+const changeAttempt = (changes: Partial<SubmitAttempt>) =>
+  changeCart((current) => ({ ...current, press: current.press && { ...current.press, ...changes } }));
+
 // Operations on the current submit attempt. Calls with the id of a finished attempt do nothing, so
 // a tab that was suspended cannot end a later one.
 export const attempts = {
@@ -256,11 +295,17 @@ export const attempts = {
     return attempt;
   },
   read: (id: string) => (read().cart?.press?.id === id ? read().cart?.press : undefined),
-  update: (id: string, changes: Partial<SubmitAttempt>) =>
-    changeCart((current) =>
-      current.press?.id === id ? { ...current, press: { ...current.press, ...changes } } : current,
-    ),
-  stop: (id: string, reason: StopReason) => attempts.update(id, { stop: attempts.read(id)?.stop ?? reason }),
+  update(id: string, changes: Partial<Sending>) {
+    const attempt = attempts.read(id);
+    if (!attempt) return;
+    const sending = { ...sendingOf(attempt), ...changes };
+    if (writeSending(sending)) notifyListeners();
+    else changeAttempt(sending);
+  },
+  stop(id: string, reason: StopReason) {
+    const attempt = attempts.read(id);
+    if (attempt && !attempt.stop) changeAttempt({ stop: reason });
+  },
   reject: (id: string, reason: Rejection) =>
     changeCart((current) =>
       current.press?.id === id ? { key: current.key, items: current.items, untold: { ...reason, press: id } } : current,

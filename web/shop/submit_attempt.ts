@@ -11,6 +11,7 @@ import {
   recordOrder,
   recoverySecret,
   attempts,
+  sendingOf,
   settleOrder,
   type SubmitAttempt,
   type Rejection,
@@ -55,8 +56,10 @@ const queryByKey = (key: string) =>
 // Returns the expiry time of a lease that starts now, in milliseconds since the epoch.
 export const newLease = () => Date.now() + LEASE_MS;
 // A lease that expires too far in the future predates a backward clock step and is ignored.
-const hasLease = (attempt?: SubmitAttempt) =>
-  attempt !== undefined && Date.now() < attempt.leaseUntil && attempt.leaseUntil <= newLease() + POLL_MS;
+function hasLease(attempt?: SubmitAttempt) {
+  const leaseUntil = attempt ? sendingOf(attempt).leaseUntil : 0;
+  return Date.now() < leaseUntil && leaseUntil <= newLease() + POLL_MS;
+}
 // Returns true if a tab holds the attempt's lease and the attempt has not been stopped.
 export const isSending = (attempt?: SubmitAttempt) => hasLease(attempt) && !attempt?.stop;
 
@@ -134,14 +137,13 @@ export async function runAttempt(
 
 // Returns the rejection to show for an attempt, given the error response to its status query. The
 // code is `perhaps` if the server does not support the query.
-function rejectionFor(
-  { stop = 'left', unanswered }: SubmitAttempt,
-  { status, code, errors, orderId }: Problem,
-): Rejection {
+function rejectionFor(attempt: SubmitAttempt, { status, code, errors, orderId }: Problem): Rejection {
   if (code === 'order_lost') return { code, errors, orderId };
   if (status === 405 || code === 'no_such_route') return { code: 'perhaps', errors: [] };
   // If every request got a response, a rejection stored under this key is from an earlier attempt.
-  return status === 404 || !unanswered ? { code: stop, errors: [] } : { code, errors };
+  return status === 404 || !sendingOf(attempt).unanswered
+    ? { code: attempt.stop ?? 'left', errors: [] }
+    : { code, errors };
 }
 
 // Returns true for a failed order that has already released its key. Such an order belongs to an
@@ -164,7 +166,7 @@ export async function resolveAttempt(key: string, id: string): Promise<void> {
     if (!(result instanceof Problem) && !isFromEarlierAttempt(result)) return recordOrder(result, key, attempt);
     const problem = result instanceof Problem ? result : new Problem(404, 'no_such_purchase');
     confirmations = problem.retryable ? 0 : confirmations + 1;
-    if (confirmations >= (attempt.unanswered ? NO_ORDER_CONFIRMATIONS : 1))
+    if (confirmations >= (sendingOf(attempt).unanswered ? NO_ORDER_CONFIRMATIONS : 1))
       return attempts.reject(id, rejectionFor(attempt, problem));
     await pause(problem.retryable ? backoffMs(problem, tries++) : POLL_MS, isResolved);
   }

@@ -54,6 +54,12 @@ std::string language_name(const std::string& language, const std::string& displa
   return to_utf8(name);
 }
 
+std::string country_name(const std::string& code, const std::string& language) {
+  icu::UnicodeString name;
+  icu::Locale("und", code.c_str()).getDisplayCountry(locale_or_english(language), name);
+  return name.isEmpty() ? code : to_utf8(name);
+}
+
 std::string month_name(int month, const std::string& language) {
   UErrorCode error = U_ZERO_ERROR;
   const icu::DateFormatSymbols symbols(locale_or_english(language), error);

@@ -18,6 +18,10 @@ std::map<std::string, std::string> language_codes();
 // Returns the name of `language` in `display_language`, or in English if ICU lacks that language.
 std::string language_name(const std::string& language, const std::string& display_language);
 
+// Returns the name of the country with this ISO 3166-1 alpha-2 code, in English if ICU lacks
+// `language`. Returns `code` if ICU does not know it.
+std::string country_name(const std::string& code, const std::string& language);
+
 // Returns the name of a Gregorian month as it is written in a date, in English if ICU lacks the
 // language. Returns the number if ICU fails or `month` is not from 1 to 12.
 std::string month_name(int month, const std::string& language);

@@ -224,13 +224,6 @@ ScoredBook best_book(const KeywordSearch::Result& result) {
   return best == result.matches.end() ? ScoredBook() : *best;
 }
 
-// An uncertain correction yields only related books, and only by their titles and authors.
-void demote_uncertain_correction(std::span<const QueryTerm> terms, std::vector<ScoredBook>& books) {
-  if (terms.size() != 1 || terms[0].expansions[0].similarity >= kLoneTermSimilarityMin) return;
-  std::erase_if(books, [](const ScoredBook& book) { return book.match < Match::kNameTerms; });
-  for (ScoredBook& book : books) book.match = Match::kRelated;
-}
-
 // "Dune" is no match for "dune messiah" if a title has both words.
 void demote_shorter_titles(KeywordSearch::Result& result) {
   if (best_book(result).match < Match::kNameTerms) return;
@@ -308,6 +301,24 @@ absl::StatusOr<double> KeywordSearch::add_matches(SearchContext& context, const 
     BOOKSTORE_RETURN_IF_ERROR(score_candidates(in_stock, match, *candidates, result).status());
   }
   return coverage;
+}
+
+// An uncertain correction yields only related books, and only by their titles and authors.
+absl::Status KeywordSearch::demote_uncertain_correction(SearchContext& context, Result& result) {
+  const std::vector<QueryTerm>& terms = context.parsed.terms;
+  if (terms.size() != 1 || terms[0].expansions[0].similarity >= kLoneTermSimilarityMin ||
+      result.matches.empty())
+    return absl::OkStatus();
+  // Descriptions are indexed by stems, and "marrige" is nearer to "marriage" than to "marriag".
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string word,
+                             correct_for_book(context.connection, context.query, terms, {},
+                                              best_book(result).id, context.deadline));
+  if (spelling_similarity(terms[0].text, word, false) >= kLoneTermSimilarityMin)
+    return absl::OkStatus();
+  std::erase_if(result.matches,
+                [](const ScoredBook& book) { return book.match < Match::kNameTerms; });
+  for (ScoredBook& book : result.matches) book.match = Match::kRelated;
+  return absl::OkStatus();
 }
 
 absl::Status KeywordSearch::add_prefix_matches(SearchContext& context, Result& result) {
@@ -505,7 +516,7 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
   result.known_term_share = context.parsed.known_term_share();
   BOOKSTORE_ASSIGN_OR_RETURN(const double coverage, add_matches(context, match, result));
   const bool has_all_terms = coverage >= kFullCoverage * total_weight(match);
-  demote_uncertain_correction(context.parsed.terms, result.matches);
+  BOOKSTORE_RETURN_IF_ERROR(demote_uncertain_correction(context, result));
   BOOKSTORE_RETURN_IF_ERROR(add_prefix_matches(context, result));
   if (!has_all_terms && best_book(result).match < Match::kTitlePrefix)
     BOOKSTORE_RETURN_IF_ERROR(retry_with_substitution(context, result));

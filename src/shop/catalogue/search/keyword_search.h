@@ -66,6 +66,7 @@ class KeywordSearch {
                                      base::Deadline deadline);
   static absl::StatusOr<double> score_candidates(SearchContext& context, const TextMatch& match,
                                                  const std::string& candidates, Result& result);
+  static absl::Status demote_uncertain_correction(SearchContext& context, Result& result);
   static absl::Status add_prefix_matches(SearchContext& context, Result& result);
   static absl::StatusOr<double> add_matches(SearchContext& context, const TextMatch& match,
                                             Result& result);

@@ -180,6 +180,14 @@ TEST_F(KeywordSearchTest, UncertainCorrectionOfALoneTermIsNoMatch) {
   EXPECT_THAT(matching_ids("jakson"), ElementsAre("lamp"));
 }
 
+TEST_F(KeywordSearchTest, LoneTermIsComparedWithTheWordAndNotWithItsStem) {
+  put({book("lamp", "Keeper", "Uma Roy", "en", "tales", "A marriage among dragons.")});
+  for (const auto& [typed, word] : {std::pair{"marrige", "marriage"}, {"dragns", "dragons"}}) {
+    EXPECT_THAT(matching_ids(typed), ElementsAre("lamp"));
+    EXPECT_EQ(search(typed).corrected_query, word);
+  }
+}
+
 TEST_F(KeywordSearchTest, OnlyTheShownCorrectionHasMatches) {
   put({book("hobbit", "The Hobbit", "Uma Roy", "en", "tales", ""),
        book("habit", "A Good Habit", "Lev Orn", "en", "advice", "")});

@@ -65,14 +65,20 @@ constexpr postgres::JoinedStatement kByIds{"SELECT ", kOrderColumns, kViewColumn
 constexpr Statement kEndOfSearch{
     "SELECT order_id FROM orders.orders WHERE order_id > $1 AND order_id < $2 "
     "ORDER BY order_id DESC OFFSET $3::bigint - 1 LIMIT 2"};
-// Every search word must occur in the name.
+// Every search word must occur in the names or postal codes of the buyer and the recipient. Postal
+// codes and tracking numbers also match without their spaces and hyphens.
 constexpr postgres::JoinedStatement kSearch{"SELECT ", kOrderColumns, kViewColumns, R"(
   FROM orders.orders WHERE order_id > $1 AND order_id < $2 AND NOT hidden
     AND ($4 = '' OR state = $4) AND ($5 = '' OR fulfilment = $5)
     AND ((SELECT orders.plain($6) <> '') AND NOT EXISTS (
         SELECT FROM regexp_split_to_table(orders.plain($6), ' ') AS word
-        WHERE strpos(orders.plain(customer_name), word) = 0)
-      OR (length($6) >= 4 AND right(order_id, length($6)) = upper($6)))
+        WHERE strpos(orders.plain(concat_ws(' ', customer_name, shipping_address[7],
+          translate(billing_address[5], ' -', ''), translate(shipping_address[5], ' -', ''))), word) = 0)
+      OR (length($6) >= 4 AND right(order_id, length($6)) = upper($6))
+      OR order_id IN (
+        SELECT order_id FROM orders.shipment WHERE order_id > $1 AND order_id < $2
+          AND upper(translate(tracking_number, ' -', '')) = upper(translate($6, ' -', ''))
+          AND tracking_number <> ''))
   ORDER BY order_id DESC LIMIT $3)"};
 // The branches use the indexes orders_by_fulfilment and orders_to_pack, the second once for express
 // orders and once for the others. With an equality in place of the row comparisons, the planner

@@ -128,6 +128,23 @@ TEST_F(OperatorViews, SearchMatchesNameEmailAndOrderId) {
   EXPECT_EQ(search("%"), Ids{});
 }
 
+TEST_F(OperatorViews, SearchMatchesRecipientPostalCodesAndTrackingNumber) {
+  order(State::kInReview);
+  Claim gift = new_claim("gift");
+  gift.billing_address.postal_code = "EC1A 9ZZ";
+  gift.shipping_address = {"Emmy Noether", {"Bunsenstraße 3", "", "Göttingen", "", "37073", "DE"}};
+  const ids::OrderId id = claim(gift).order_id;
+  ASSERT_OK(database().pool().query(
+      {"INSERT INTO orders.shipment (shipment_id, order_id, carrier, tracking_number, "
+       "tracking_url, book_ids, quantities) VALUES ('shp_1', $1, 'DHL', 'JD 0146-77', '', '{a}', "
+       "'{1}')"},
+      {id.value}, deadline()));
+  for (const char* text :
+       {"noether", "37073", "Emmy 37073", "ec1a 9zz", "EC1A9ZZ", "jd014677", "JD 0146 77"})
+    EXPECT_EQ(page({.search = text}), std::vector{id.value}) << text;
+  EXPECT_EQ(page({.search = "JD 0146 78"}), std::vector<std::string>{});
+}
+
 TEST_F(OperatorViews, SearchByNameStopsAtItsLimitAndContinuesFromThere) {
   std::vector<std::string> ids;
   ids.reserve(3);

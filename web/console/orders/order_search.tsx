@@ -1,4 +1,4 @@
-// Order search by customer name, e-mail address or order number. A single match opens directly.
+// Order search by name, postal code, e-mail address, tracking or order number. A single match opens directly.
 import { useRef, useState, type FormEvent } from 'react';
 import { money } from '../../shared/money';
 import { Link, navigate } from '../../shared/router';
@@ -40,7 +40,7 @@ export function OrderSearch() {
           <input
             id="about"
             name="about"
-            placeholder="name, e-mail or number"
+            placeholder="name, postal code, e-mail or number"
             required
             minLength={2}
             maxLength={200}
@@ -54,8 +54,8 @@ export function OrderSearch() {
         {error && <p>{error}</p>}
         {found?.items.length === 0 && (
           <p>
-            No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, the order number, or
-            a full e-mail address.
+            No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, a postal code, the
+            order or tracking number, or a full e-mail address.
           </p>
         )}
         {found && found.items.length > 0 && (

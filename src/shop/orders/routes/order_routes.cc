@@ -112,21 +112,23 @@ constexpr api::Route kListOrders{
         "longest comes first. Otherwise the newest order comes first.",
     .scope = operators::kRead,
     .audit = "order.list",
-    .parameters = {{"state", "OrderStatus", "Returns only orders in this state."},
-                   {"fulfilment", R"({"type": "string", "enum": ["unshipped", "partly_shipped",
+    .parameters =
+        {{"state", "OrderStatus", "Returns only orders in this state."},
+         {"fulfilment", R"({"type": "string", "enum": ["unshipped", "partly_shipped",
          "shipped", "canceled"]})",
-                    "Returns only completed orders with this fulfilment status."},
-                   {"from", kDateSchema,
-                    "Returns only orders placed on or after this day, in the shop's time zone."},
-                   {"to", kDateSchema,
-                    "Returns only orders placed on or before this day, in the shop's time zone."},
-                   {"q", R"({"type": "string", "minLength": 2, "maxLength": 200})",
-                    "Searches by customer (part of the name, or the full e-mail address) or by "
-                    "order id (the full id or a suffix). Results are sorted newest first. A search "
-                    "by name or suffix reads at most 10,000 orders per request, and for about one "
-                    "second, so a page with a `next_cursor` may be short or empty."},
-                   api::page_limit(100, 50),
-                   api::kCursor},
+          "Returns only completed orders with this fulfilment status."},
+         {"from", kDateSchema,
+          "Returns only orders placed on or after this day, in the shop's time zone."},
+         {"to", kDateSchema,
+          "Returns only orders placed on or before this day, in the shop's time zone."},
+         {"q", R"({"type": "string", "minLength": 2, "maxLength": 200})",
+          "Searches by the buyer's or recipient's name or postal code, the full e-mail address, "
+          "a tracking number, or the order id or its suffix. Results are sorted newest first. "
+          "Except for an address or a full id, a search "
+          "reads at most 10,000 orders per request, and for about one "
+          "second, so a page with a `next_cursor` may be short or empty."},
+         api::page_limit(100, 50),
+         api::kCursor},
     .responses = {{200, "A page of results.", "OrderList"}},
 };
 

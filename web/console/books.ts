@@ -34,6 +34,8 @@ export const catalogueCurrency = () =>
 
 export const isNew = (book: BookRecord) => book.revision === undefined;
 
+export const isOnSale = ({ status = 'on_sale' }: Pick<BookRecord, 'status'>) => status === 'on_sale';
+
 export function saveBook(book: BookRecord, original: BookRecord) {
   const request = { body: JSON.stringify(book), headers: { 'Content-Type': 'application/json' } };
   if (isNew(original)) return fetchJson<BookRecord>(BOOKS, { ...request, method: 'POST' }, SAVE_TIMEOUT_MS);

@@ -53,6 +53,13 @@ enum class Availability {
 // The grade of the copies. kUsed is a used copy without a grade.
 enum class Condition { kNew, kLikeNew, kVeryGood, kGood, kAcceptable, kPoor, kUsed };
 
+// Shoppers see and buy only the books that are on sale. The others keep all their data.
+enum class SaleStatus {
+  kOnSale,
+  kOffSale,  // The owner's decision, which only the owner reverses.
+  kDelisted  // A supplier or a complete file no longer lists the book. Listing it reverses this.
+};
+
 // A person or organisation who worked on a book and is not one of its authors.
 struct Contributor {
   std::string name;
@@ -94,6 +101,7 @@ struct Book {
   std::optional<int32_t> sales_rank = {};  // 1 sells best.
   bool staff_pick = false;
   std::string embargo_date = {};  // The first day of sale: YYYY-MM-DD.
+  SaleStatus status = SaleStatus::kOnSale;
   // The sorted names of the fields that a supplier's feed does not change (docs/adr/0130).
   std::vector<std::string> protected_fields = {};
   // Set only while the book may not be sold yet: YYYY-MM-DD. The database derives it on reading.

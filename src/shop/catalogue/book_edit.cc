@@ -38,6 +38,7 @@ Book searched_part(Book book) {
   book.shelf_location = book.embargo_date = book.on_sale_date = "";
   book.sales_rank.reset();
   book.staff_pick = false;
+  book.status = SaleStatus::kOnSale;
   book.protected_fields.clear();
   return book;
 }
@@ -46,6 +47,7 @@ Book searched_part(Book book) {
 absl::StatusOr<EditResult> write_edit(postgres::Transaction& transaction, BookRow row,
                                       const EditableBook& before) {
   const std::string& id = row.book.id;
+  if (!row.replaced.contains(Field::kStatus)) row.book.status = before.listed.book.status;
   for (const std::string_view name : kNames<Field>) row.replaced.insert(*from_name<Field>(name));
   const bool clears_cover = row.cover_url.empty() && !before.cover_url.empty();
   if (clears_cover && before.listed.book.condition == Condition::kNew)
@@ -60,6 +62,8 @@ absl::StatusOr<EditResult> write_edit(postgres::Transaction& transaction, BookRo
   BOOKSTORE_ASSIGN_OR_RETURN(auto after,
                              editable_of(transaction.query(editable_statement(), {id})));
   if (!after) return EditResult{EditResult::Outcome::kNoSuchBook};
+  if (after->listed.revision != before.listed.revision)
+    BOOKSTORE_RETURN_IF_ERROR(Store::mark_edited(transaction, id));
   const bool text_changed = searched_part(before.listed.book) != searched_part(after->listed.book);
   return EditResult{EditResult::Outcome::kSaved, *std::move(after), text_changed};
 }

@@ -42,8 +42,9 @@ absl::StatusOr<std::optional<EditableBook>> read_editable_book(const std::string
 absl::StatusOr<EditResult> add_book(const BookRow& row, postgres::Pool& pool,
                                     base::Deadline deadline);
 
-// Replaces all fields of a book; clearing its cover URL removes the cover. Returns kNoSuchBook, or
-// kRevisionMismatch if `revision` is set and differs from the stored one.
+// Replaces all fields of a book, but its status only if that is in `row.replaced`. Clearing its
+// cover URL removes the cover. Returns kNoSuchBook, or kRevisionMismatch if `revision` is set and
+// differs from the stored one.
 absl::StatusOr<EditResult> replace_book(const BookRow& row, std::optional<int64_t> revision,
                                         postgres::Pool& pool, base::Deadline deadline);
 

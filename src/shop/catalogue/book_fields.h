@@ -32,12 +32,14 @@ enum class Field {
   kShelfLocation,
   kSalesRank,
   kStaffPick,
-  kEmbargoDate
+  kEmbargoDate,
+  kStatus
 };
 
 // Calls `visit` with each field, its name and its member of Book, in the order of a report.
 template <class Visit>
 constexpr void for_each_book_field(Visit visit) {
+  visit(Field::kStatus, "status", &Book::status);
   visit(Field::kPrice, "price", &Book::price);
   visit(Field::kTitle, "title", &Book::title);
   visit(Field::kAuthors, "authors", &Book::authors);

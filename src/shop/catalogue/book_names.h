@@ -31,6 +31,9 @@ template <>
 inline constexpr auto kNames<Condition> = std::to_array<std::string_view>(
     {"new", "like_new", "very_good", "good", "acceptable", "poor", "used"});
 template <>
+inline constexpr auto kNames<SaleStatus> =
+    std::to_array<std::string_view>({"on_sale", "off_sale", "delisted"});
+template <>
 inline constexpr auto kNames<Field> = [] {
   std::array<std::string_view, base::enumerator_count<Field>()> names = {};
   for_each_book_field(
@@ -42,6 +45,7 @@ static_assert(base::names_match<Role>(kNames<Role>));
 static_assert(base::names_match<Binding>(kNames<Binding>, {Binding::kUnknown}));
 static_assert(base::names_match<Availability>(kNames<Availability>, {Availability::kUnknown}));
 static_assert(base::names_match<Condition>(kNames<Condition>));
+static_assert(base::names_match<SaleStatus>(kNames<SaleStatus>));
 static_assert(base::names_match<Field>(kNames<Field>, {Field::kAvailability}),
               "list every Field with its name in for_each_book_field()");
 

@@ -20,6 +20,8 @@ BOOST_DESCRIBE_STRUCT(WorkSummary, (),
 
 namespace {
 
+constexpr postgres::Statement kFindBook{"SELECT 1 FROM catalogue.book WHERE book_id = $1"};
+
 // Ties of `key` are broken by title and id. Books without a year sort last in both directions.
 struct ListOrder {
   std::string key;  // Empty for the order by title.
@@ -160,9 +162,10 @@ absl::StatusOr<Page> list_books(postgres::Pool& pool, const BrowseRequest& reque
       statement.run_with_custom_plan(pool, request.filters, {limit + 1, int64_t{offset}, last_book},
                                      deadline));
   // An empty page is valid because the remaining books may have sold out or been deleted.
-  if (rows.empty() && !last_book.empty() &&
-      absl::IsNotFound(Store(pool).get(last_book, deadline).status()))
-    return absl::InvalidArgumentError("unknown cursor");
+  if (rows.empty() && !last_book.empty()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto known, pool.query(kFindBook, {last_book}, deadline));
+    if (known.empty()) return absl::InvalidArgumentError("unknown cursor");
+  }
   Page page{.books = postgres::undamaged(rows, Store::read_book)};
   if (rows.rows() <= limit) return page;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto ids,
@@ -196,7 +199,8 @@ absl::StatusOr<std::vector<Hit>> read_hits(postgres::Pool& pool,
       book_id AS id, coalesce(work_id, book_id) AS work_id, condition <> 'new' AS used,
       rank() OVER (ORDER BY (SELECT demand FROM suggestions.published_demand d
                              WHERE d.book_id = b.book_id) DESC NULLS LAST, sales_rank) AS popularity_rank
-    FROM catalogue.book b WHERE book_id = ANY($1::text[]) ORDER BY array_position($1, book_id))";
+    FROM catalogue.book b WHERE book_id = ANY($1::text[]) AND status = 'on_sale'
+    ORDER BY array_position($1, book_id))";
   return postgres::all<Hit>(pool.query({sql}, {book_ids}, deadline));
 }
 

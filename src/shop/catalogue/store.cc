@@ -31,14 +31,15 @@ constexpr char kBookColumns[] = R"(
   b.contributor_roles, b.publisher, b.binding, b.series, b.volume, b.other_titles,
   b.publication_date, b.availability, b.condition, b.condition_note, b.barcodes,
   b.edition, b.page_count, b.shelf_location, b.sales_rank, b.staff_pick, b.protected_fields,
-  coalesce(b.embargo_date::text, '') AS embargo_date,
+  b.status, coalesce(b.embargo_date::text, '') AS embargo_date,
   CASE WHEN b.on_sale_date > (SELECT catalogue.today()) THEN b.on_sale_date::text ELSE '' END
     AS on_sale_date,
   (SELECT c.name || ' ' || c.width || ' ' || c.height FROM catalogue.cover c
    WHERE c.book_id = b.book_id) AS cover, b.sort_title, coalesce(b.work_id, '') AS work_id )";
 
-constexpr postgres::JoinedStatement kGet{"SELECT ", kBookColumns,
-                                         "FROM catalogue.book b WHERE b.book_id = ANY($1::text[])"};
+constexpr postgres::JoinedStatement kGet{
+    "SELECT ", kBookColumns,
+    "FROM catalogue.book b WHERE b.book_id = ANY($1::text[]) AND b.status = 'on_sale'"};
 
 constexpr postgres::JoinedStatement kFindForImport{
     "SELECT ", kBookColumns,
@@ -118,6 +119,7 @@ constexpr postgres::WrittenColumn<Book> kWrittenColumns[] = {
     {"staff_pick", "boolean", [](const Book& book) -> Param { return book.staff_pick; }},
     {"embargo_date", "text", [](const Book& book) -> Param { return book.embargo_date; },
      "nullif(?, '')::date"},
+    {"status", "text", [](const Book& book) -> Param { return name_of(book.status); }},
     {"protected_fields", "text[]", [](const Book& book) -> Param { return book.protected_fields; }},
 };
 // clang-format on
@@ -156,6 +158,21 @@ constexpr postgres::Statement kRemoveBooks{
     " RETURNING book_id, work_id), "
     "covers AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM deleted)) "
     "SELECT coalesce(work_id, '') AS work_id FROM deleted"};
+
+// The owner's decision has precedence over a delisting.
+constexpr postgres::Statement kHideBooks{R"(
+  UPDATE catalogue.book
+  SET status = $2, revision = nextval('catalogue.book_revision'), updated_at = now()
+  WHERE book_id = ANY($1::text[]) AND status NOT IN ('off_sale', $2) RETURNING book_id)"};
+
+constexpr postgres::Statement kFindDeletable{R"(
+  SELECT book_id FROM catalogue.book
+  WHERE book_id = ANY($1::text[]) AND NOT edited AND protected_fields = '{}'
+  EXCEPT SELECT book_id COLLATE "default" FROM inventory.published_counts
+  WHERE book_id = ANY($1::text[]) AND on_hand + committed > 0)"};
+
+constexpr postgres::Statement kMarkEdited{
+    "UPDATE catalogue.book SET edited = true WHERE book_id = $1 AND NOT edited"};
 
 constexpr postgres::Statement kRefreshVocabulary{"SELECT catalogue.refresh_vocabulary()"};
 
@@ -234,6 +251,18 @@ absl::Status regroup_works(postgres::Transaction& transaction,
                        : transaction.query(kSetWorks, {moved, moved_to}).status();
 }
 
+// Returns the ids of the books whose status has changed. The caller holds the import lock.
+absl::StatusOr<std::vector<std::string>> hide_books(postgres::Transaction& transaction,
+                                                    const std::vector<std::string>& book_ids,
+                                                    SaleStatus status) {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto hidden, postgres::all<std::string>(transaction.query(
+                                              kHideBooks, {book_ids, name_of(status)})));
+  if (hidden.empty()) return hidden;
+  BOOKSTORE_RETURN_IF_ERROR(regroup_works(transaction, hidden));
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kNotify, {""}).status());
+  return hidden;
+}
+
 }  // namespace
 
 std::string_view Store::read_columns() {
@@ -249,6 +278,7 @@ ListedBook Store::read_book(const postgres::Row& row) {
   book.availability =
       from_name<Availability>(row.text("availability")).value_or(Availability::kUnknown);
   book.condition = read_condition(row);
+  book.status = from_name<SaleStatus>(row.text("status")).value_or(SaleStatus::kOffSale);
   return listed;
 }
 
@@ -332,6 +362,28 @@ absl::StatusOr<int64_t> Store::remove(postgres::Transaction& transaction,
   return removed;
 }
 
+absl::StatusOr<std::vector<std::string>> Store::take_off_sale(
+    postgres::Transaction& transaction, const std::vector<std::string>& book_ids) {
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
+  return hide_books(transaction, book_ids, SaleStatus::kOffSale);
+}
+
+absl::StatusOr<DelistReport> Store::delist(postgres::Transaction& transaction,
+                                           const std::vector<std::string>& book_ids) {
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
+  DelistReport report;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      report.deleted, postgres::all<std::string>(transaction.query(kFindDeletable, {book_ids})));
+  BOOKSTORE_RETURN_IF_ERROR(remove(transaction, report.deleted).status());
+  BOOKSTORE_ASSIGN_OR_RETURN(report.hidden,
+                             hide_books(transaction, book_ids, SaleStatus::kDelisted));
+  return report;
+}
+
+absl::Status Store::mark_edited(postgres::Transaction& transaction, const std::string& book_id) {
+  return transaction.query(kMarkEdited, {book_id}).status();
+}
+
 absl::Status Store::bump_revision(postgres::Transaction& transaction, const std::string& book_id) {
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kBumpRevision, {book_id}));
@@ -365,8 +417,8 @@ namespace {
 // A loose index scan (https://wiki.postgresql.org/wiki/Loose_indexscan). $1: block size, $2: limit.
 constexpr postgres::Statement kListRevisionBlocks{
     "WITH RECURSIVE block AS ("
-    " SELECT min(revision) / $1::bigint AS number FROM catalogue.book UNION ALL "
-    " SELECT (SELECT min(revision) FROM catalogue.book "
+    " SELECT min(revision) / $1::bigint AS number FROM catalogue.published_books UNION ALL "
+    " SELECT (SELECT min(revision) FROM catalogue.published_books "
     "  WHERE revision >= (number + 1) * $1::bigint) / $1::bigint "
     " FROM block WHERE number IS NOT NULL) "
     "SELECT number FROM block WHERE number IS NOT NULL LIMIT $2::bigint"};
@@ -375,7 +427,7 @@ constexpr postgres::Statement kListRevisionBlocks{
 constexpr postgres::Statement kReadRevisionBlock{
     "SELECT book_id, to_char(updated_at AT TIME ZONE 'UTC', 'YYYY-MM-DD') AS date "
     "FROM catalogue.book WHERE revision >= $1::bigint AND revision < $1::bigint + $2::bigint "
-    "ORDER BY revision LIMIT $2::bigint"};
+    " AND status = 'on_sale' ORDER BY revision LIMIT $2::bigint"};
 
 }  // namespace
 

@@ -23,14 +23,10 @@ struct ListedBook {
   std::string work_id = {};  // Empty for the only offer of its work (work.h).
 };
 
-// The data of a book that checkout needs for pricing.
+// What checkout needs to price a book and to describe it in an order.
 struct Price {
-  std::string title;
-  money::Money price;
+  Book book;  // Has only the title, price, condition, on_sale_date and members of orders::Offer.
   std::optional<int64_t> available;  // Unreserved copies; nullopt without a stock row.
-  Condition condition = Condition::kNew;
-  Binding binding = Binding::kUnknown;
-  std::string on_sale_date = {};  // See Book.
 };
 
 inline constexpr size_t kOtherOffersMax = 20;
@@ -42,6 +38,11 @@ struct UpsertReport {
   int64_t unchanged = 0;
 };
 
+// The ids of the books that Store::delist() has changed.
+struct DelistReport {
+  std::vector<std::string> deleted, hidden;
+};
+
 // Reads and writes books and prices in PostgreSQL (schema catalogue). Used by the catalogue API,
 // checkout and the importer. Every writer takes the import lock, a PostgreSQL advisory lock that is
 // held until its transaction ends. `pool` must outlive the store. Thread-safe. Calls block on the
@@ -50,9 +51,9 @@ class Store {
  public:
   explicit Store(postgres::Pool& pool) : pool_(pool) {}
 
-  // Returns the book, or NotFound.
+  // Returns the book, or NotFound if it is unknown or not on sale.
   absl::StatusOr<ListedBook> get(const std::string& book_id, base::Deadline deadline);
-  // Returns the books in unspecified order, omitting unknown ids.
+  // Returns those of the books that are on sale, in unspecified order.
   absl::StatusOr<std::vector<ListedBook>> get_all(const std::vector<std::string>& book_ids,
                                                   base::Deadline deadline);
   // Returns up to kOtherOffersMax other offers of the work of `listed`: those in stock first, then
@@ -86,6 +87,16 @@ class Store {
   static absl::StatusOr<int64_t> remove(postgres::Transaction& transaction,
                                         const std::vector<std::string>& book_ids);
 
+  // Gives books the status kOffSale, and returns the ids of those that had another.
+  static absl::StatusOr<std::vector<std::string>> take_off_sale(
+      postgres::Transaction& transaction, const std::vector<std::string>& book_ids);
+  // Deletes those of the books that have no copies, edits or uploads. The others get the status
+  // kDelisted if they are on sale.
+  static absl::StatusOr<DelistReport> delist(postgres::Transaction& transaction,
+                                             const std::vector<std::string>& book_ids);
+  // Records that the owner has changed the book by hand, so that delist() keeps it.
+  static absl::Status mark_edited(postgres::Transaction& transaction, const std::string& book_id);
+
   // Assigns a new revision to a book in the caller's transaction. Call it when data that is served
   // with the book but stored elsewhere, such as its cover, has changed. Ignores an unknown id.
   static absl::Status bump_revision(postgres::Transaction& transaction, const std::string& book_id);
@@ -117,7 +128,7 @@ struct BookChange {
   std::string date;  // Of the last change: YYYY-MM-DD in UTC.
 };
 
-// Returns the books of a block. `block` must be from 0 to 10^12.
+// Returns the books of a block that are on sale. `block` must be from 0 to 10^12.
 absl::StatusOr<std::vector<BookChange>> read_revision_block(postgres::Pool& pool, int64_t block,
                                                             base::Deadline deadline);
 

@@ -323,6 +323,7 @@ std::vector<std::string> group_works(std::span<const Book> books) {
   std::map<std::string, size_t> by_isbn;
   std::map<std::string, std::vector<WorkName>> by_key;
   for (size_t i = 0; i < books.size(); ++i) {
+    if (books[i].status != SaleStatus::kOnSale) continue;
     if (const auto& isbn = books[i].isbn13)
       works.union_set(i, by_isbn.emplace(*isbn, i).first->second);
     for (const WorkName& name : work_names(books[i])) by_key[name.key].emplace_back(name).book = i;

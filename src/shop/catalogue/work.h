@@ -42,7 +42,7 @@ bool may_be_one_title(const ParsedTitle& a, const ParsedTitle& b);
 std::vector<int64_t> work_keys(const Book& book);
 
 // Returns the work id of each book: the lowest id among the offers of its work, or "" for an only
-// offer. The result does not depend on the order of `books`.
+// offer or one that is not on sale. The result does not depend on the order of `books`.
 //
 // Books are linked by their ISBN, or by their first author and a title or other title. Different
 // subtitles or volumes of one series separate them. A title without a subtitle is linked to one

@@ -144,6 +144,21 @@ class FetcherTest : public testing::Test {
   std::string base_url_;
 };
 
+TEST_F(FetcherTest, DownloadIsNoEditButUploadIs) {
+  import("emma,Emma,9,EUR," + base_url_ + "/emma.png\nown,Own,9,EUR,\n");
+  fetch_all();
+  ASSERT_TRUE(book("emma").book.cover);
+  EXPECT_THAT(book("emma").book.protected_fields, testing::IsEmpty());
+  ASSERT_OK(database_->pool().query({"UPDATE catalogue.book SET condition = 'good'"}, {},
+                                    database_->deadline()));
+  ASSERT_OK(Store(database_->pool())
+                .upload("own", *validate_image(kPngHeader), kPngHeader, database_->deadline()));
+  const auto report = catalogue::import_text("id,title,price\nother,Other,9 EUR\n",
+                                             database_->pool(), clock_, {.remove_missing = true});
+  EXPECT_EQ(report.value().removed, 2);
+  EXPECT_EQ(report.value().deleted, 1);
+}
+
 TEST_F(FetcherTest, StoresImportedCoverAndBumpsBookRevision) {
   import("emma,Emma,9.40,EUR," + base_url_ + "/emma.png\nplain,Plain,9.40,EUR,\n");
   const int64_t before = book("emma").revision;

@@ -49,9 +49,11 @@ std::string name_of_image(std::string_view bytes) {
   return base::to_hex(crypto::sha256(bytes).substr(0, kNameBytes));
 }
 
-// Runs `statement`, protects the cover from feeds and gives the book a new revision. Returns
-// whether the statement returned a row.
-absl::StatusOr<bool> change_cover(postgres::Pool& pool, const std::string& book_id,
+enum class Origin { kDownload, kOwner };
+
+// Runs `statement` and gives the book a new revision. The owner's change is protected from feeds.
+// Returns whether the statement returned a row.
+absl::StatusOr<bool> change_cover(postgres::Pool& pool, const std::string& book_id, Origin origin,
                                   const Statement& statement,
                                   const std::vector<postgres::Param>& params,
                                   base::Deadline deadline) {
@@ -62,6 +64,8 @@ absl::StatusOr<bool> change_cover(postgres::Pool& pool, const std::string& book_
         BOOKSTORE_RETURN_IF_ERROR(catalogue::Store::bump_revision(transaction, book_id));
         BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(statement, params));
         found = !rows.empty();
+        if (origin == Origin::kDownload) return absl::OkStatus();
+        BOOKSTORE_RETURN_IF_ERROR(catalogue::Store::mark_edited(transaction, book_id));
         return transaction.query(kProtectCover, {book_id}).status();
       });
   if (!status.ok()) return status;
@@ -76,7 +80,7 @@ absl::StatusOr<std::optional<DownloadJob>> Store::claim(base::Deadline deadline)
 
 absl::Status Store::save(const DownloadJob& job, const ImageInfo& image, std::string_view bytes,
                          base::Deadline deadline) {
-  return change_cover(pool_, job.book_id, kSave,
+  return change_cover(pool_, job.book_id, Origin::kDownload, kSave,
                       {job.book_id, job.url, name_of_image(bytes), image.content_type, image.width,
                        image.height, postgres::Bytes{std::string(bytes)}},
                       deadline)
@@ -85,14 +89,14 @@ absl::Status Store::save(const DownloadJob& job, const ImageInfo& image, std::st
 
 absl::StatusOr<bool> Store::upload(const std::string& book_id, const ImageInfo& image,
                                    std::string_view bytes, base::Deadline deadline) {
-  return change_cover(pool_, book_id, kUpload,
+  return change_cover(pool_, book_id, Origin::kOwner, kUpload,
                       {book_id, name_of_image(bytes), image.content_type, image.width, image.height,
                        postgres::Bytes{std::string(bytes)}},
                       deadline);
 }
 
 absl::StatusOr<bool> Store::remove(const std::string& book_id, base::Deadline deadline) {
-  return change_cover(pool_, book_id, kRemove, {book_id}, deadline);
+  return change_cover(pool_, book_id, Origin::kOwner, kRemove, {book_id}, deadline);
 }
 
 absl::Status Store::reschedule(const DownloadJob& job, std::optional<base::DurationMs> delay_ms,

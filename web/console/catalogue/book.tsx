@@ -1,9 +1,9 @@
-// Edits a book, excludes it from suggestions or takes it off sale, and adds a book or a used copy.
-import { useState } from 'react';
+// Edits, hides or deletes a book, excludes it from suggestions, and adds a book or a used copy.
+import { useState, type ReactNode } from 'react';
 import { money } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
 import { errorMessage, fetchJson } from '../api';
-import { BOOKS, catalogueCurrency, type BookRecord } from '../books';
+import { BOOKS, catalogueCurrency, isOnSale, readBook, saveBook, type BookRecord } from '../books';
 import { conditionSuffix, plural } from '../format';
 import { useResource } from '../requests';
 import { usedCopyOf } from './book_fields';
@@ -12,20 +12,57 @@ import { mayCloseForm } from './leave_confirmation';
 
 const EXCLUSIONS = '/admin/v1/suggestions/exclusions';
 export const nameOf = (book: BookRecord) => book.title + conditionSuffix(book.condition);
-const offerOf = ({ price, available = 0 }: BookRecord) =>
-  `${money(price)}, ${available > 0 ? `${plural(available, 'copy', 'copies')} for sale` : 'sold out'}`;
-export const savedMessage = (book: BookRecord) => `${nameOf(book)}: ${offerOf(book)}.`;
+const stockOf = ({ available = 0 }: BookRecord) =>
+  available > 0 ? `${plural(available, 'copy', 'copies')} for sale` : 'sold out';
+export const savedMessage = (book: BookRecord) =>
+  `${nameOf(book)}: ${money(book.price)}, ${isOnSale(book) ? stockOf(book) : 'off sale'}.`;
 
 interface EditorEvents {
   onDone: (message: string, addedId?: string) => void;
   onCopy: (book: BookRecord) => void;
 }
 
+const PENDING_ORDERS =
+  'Paid orders still need to be shipped. Orders that await a payment or a review will fail without a charge.';
+
+const Confirmation = ({
+  action,
+  onConfirm,
+  onCancel,
+  children,
+}: {
+  action: string;
+  onConfirm: () => void;
+  onCancel: () => void;
+  children: ReactNode;
+}) => (
+  <div className="notice">
+    <p>
+      {children} {PENDING_ORDERS}
+    </p>
+    <p className="actions">
+      <button type="button" className="button" onClick={onConfirm}>
+        {action}
+      </button>{' '}
+      <button type="button" className="button second" onClick={onCancel}>
+        Cancel
+      </button>
+    </p>
+  </div>
+);
+
+const Action = ({ onClick, children }: { onClick: () => void; children: ReactNode }) => (
+  <button type="button" className="button second" onClick={onClick}>
+    {children}
+  </button>
+);
+
 function StoredBook({ id, onDone, onCopy }: EditorEvents & { id: string }) {
   const { data: book, error: loadError, reload } = useResource<BookRecord>(`${BOOKS}/${id}`);
   const exclusions = useResource<Schema<'ExclusionList'>>(EXCLUSIONS);
   const excluded = exclusions.data?.items.some((item) => item.book_id === id);
-  const [confirming, setConfirming] = useState(false);
+  const [confirming, setConfirming] = useState<'off_sale' | 'deletion'>();
+  const cancel = () => setConfirming(undefined);
   const [failure, setFailure] = useState('');
   const attempt = async (work: () => Promise<void>) => {
     setFailure('');
@@ -41,7 +78,14 @@ function StoredBook({ id, onDone, onCopy }: EditorEvents & { id: string }) {
   const remove = () =>
     attempt(async () => {
       await fetchJson(`${BOOKS}/${id}`, { method: 'DELETE' });
-      onDone(`${nameOf(book)} is off sale.`);
+      onDone(`${nameOf(book)} is deleted.`);
+    });
+  const setStatus = (status: Schema<'SaleStatus'>) =>
+    mayCloseForm() &&
+    attempt(async () => {
+      const stored = await readBook(id);
+      const saved = await saveBook({ ...stored, status }, stored);
+      onDone(status === 'on_sale' ? savedMessage(saved) : `${nameOf(saved)} is off sale.`);
     });
   const toggleExclusion = () =>
     mayCloseForm() &&
@@ -58,39 +102,35 @@ function StoredBook({ id, onDone, onCopy }: EditorEvents & { id: string }) {
       <h2>
         Change <bdi>{nameOf(book)}</bdi>
       </h2>
+      {!isOnSale(book) && (
+        <p className="notice">
+          {book.status === 'delisted'
+            ? 'This book is off sale, because an imported file has deleted or omitted it. It returns when a file lists it again.'
+            : 'This book is off sale. Shoppers cannot see or buy it.'}
+        </p>
+      )}
       <BookForm key={book.revision} book={book} onSaved={(saved) => onDone(savedMessage(saved))} onReload={reload}>
-        <button type="button" className="button second" onClick={() => mayCloseForm() && onDone('')}>
-          Close
-        </button>
-        <button type="button" className="button second" onClick={() => onCopy(usedCopyOf(book))}>
-          Add a used copy
-        </button>
+        <Action onClick={() => mayCloseForm() && onDone('')}>Close</Action>
+        <Action onClick={() => onCopy(usedCopyOf(book))}>Add a used copy</Action>
         {excluded !== undefined && (
-          <button type="button" className="button second" onClick={toggleExclusion}>
-            {excluded ? 'Include in suggestions' : 'Exclude from suggestions'}
-          </button>
+          <Action onClick={toggleExclusion}>{excluded ? 'Include in suggestions' : 'Exclude from suggestions'}</Action>
         )}
-        {!confirming && (
-          <button type="button" className="button second" onClick={() => setConfirming(true)}>
-            Take off sale
-          </button>
+        {isOnSale(book) ? (
+          <Action onClick={() => setConfirming('off_sale')}>Take off sale</Action>
+        ) : (
+          <Action onClick={() => setStatus('on_sale')}>Put back on sale</Action>
         )}
+        <Action onClick={() => setConfirming('deletion')}>Delete</Action>
       </BookForm>
-      {confirming && (
-        <div className="notice">
-          <p>
-            The shop will no longer show or sell {nameOf(book)}. Paid orders still need to be shipped. Orders that await
-            a payment or a review will fail without a charge. Import or add it again to restore it.
-          </p>
-          <p className="actions">
-            <button type="button" className="button" onClick={remove}>
-              Take it off sale
-            </button>{' '}
-            <button type="button" className="button second" onClick={() => setConfirming(false)}>
-              Cancel
-            </button>
-          </p>
-        </div>
+      {confirming === 'off_sale' && (
+        <Confirmation action="Take it off sale" onConfirm={() => setStatus('off_sale')} onCancel={cancel}>
+          The shop will no longer show or sell {nameOf(book)}. It stays in this catalogue, and you can put it back.
+        </Confirmation>
+      )}
+      {confirming === 'deletion' && (
+        <Confirmation action="Delete it" onConfirm={remove} onCancel={cancel}>
+          This deletes {nameOf(book)} with its description and cover, and cannot be undone.
+        </Confirmation>
       )}
       {alert}
     </>
@@ -109,9 +149,7 @@ const NewBook = ({ book, onDone }: Pick<EditorEvents, 'onDone'> & { book: BookRe
       )}
     </h2>
     <BookForm book={book} onSaved={(saved) => onDone(`Added as ${saved.id}. ${savedMessage(saved)}`, saved.id)}>
-      <button type="button" className="button second" onClick={() => onDone('')}>
-        Cancel
-      </button>
+      <Action onClick={() => onDone('')}>Cancel</Action>
     </BookForm>
   </>
 );

@@ -6,16 +6,6 @@ import { minorUnits, narrow } from '../parse';
 
 export type Contributor = Schema<'Contributor'>;
 
-export const BINDINGS: Record<Schema<'Binding'> | '', string> = {
-  '': 'Unknown',
-  hardcover: 'Hardcover',
-  paperback: 'Paperback',
-  board_book: 'Board book',
-  spiral: 'Spiral-bound',
-  leather: 'Leather-bound',
-  audio: 'Audiobook',
-  other: 'Other',
-};
 export const AVAILABILITIES: Record<Schema<'SupplierAvailability'> | '', string> = {
   '': 'Unknown',
   available: 'Available',
@@ -34,7 +24,8 @@ export const ROLES: Record<Schema<'ContributorRole'>, string> = {
 };
 
 // The fields that a PUT may omit without clearing anything.
-type KeptByServer = 'revision' | 'on_hand' | 'committed' | 'available' | 'protected_fields' | 'release_fields';
+type KeptByServer =
+  'revision' | 'status' | 'on_hand' | 'committed' | 'available' | 'protected_fields' | 'release_fields';
 type EditedRecord = Complete<Omit<BookRecord, KeptByServer>>;
 
 // Add a new field of BookRecord to the list for its type, or convert it in textsOf() and recordOf().
@@ -124,6 +115,7 @@ export const fieldErrorsOf = (errors: { pointer: string; detail?: string }[]): F
 export const usedCopyOf = ({
   id,
   revision,
+  status,
   on_hand,
   committed,
   available,

@@ -3,8 +3,8 @@ import type { ReactNode } from 'react';
 import { isNew, type BookRecord } from '../books';
 import { Checkbox } from '../components';
 import { Field, type FieldOptions } from '../field';
-import { CONDITIONS } from '../format';
-import { AVAILABILITIES, BINDINGS, ROLES, type Contributor, type FieldName } from './book_fields';
+import { BINDINGS, CONDITIONS } from '../format';
+import { AVAILABILITIES, ROLES, type Contributor, type FieldName } from './book_fields';
 
 const LIST = { rows: 2, hint: 'One per line.' };
 
@@ -22,34 +22,42 @@ const Group = ({ name, children }: { name: string; children: ReactNode }) => (
 const stockHint = ({ on_hand, committed, available }: BookRecord) =>
   `${on_hand} on hand, ${committed} to ship, ${available} available. Count the unshipped copies too, or leave empty.`;
 
-export const OfferFields = ({ field, book, currency }: GroupProps & { book: BookRecord; currency: string }) => (
-  <Group name="Offer">
+// What the owner enters for nearly every book. The form folds the other groups.
+export const MainFields = ({ field, book, currency }: GroupProps & { book: BookRecord; currency: string }) => (
+  <div className="book-fields">
+    {field('isbn13', 'ISBN')}
+    {field('title', 'Title', { wide: true })}
+    {field('authors', 'Authors', LIST)}
     {field('price/minor', currency ? `Price in ${currency}` : 'Price', { inputMode: 'decimal' })}
-    {field('price/currency', 'Currency code', { hint: 'Such as EUR or USD.' })}
+    {field('condition', 'Condition', { choices: CONDITIONS })}
     {field('stock', 'Current stock count', {
       inputMode: 'numeric',
+      wide: true,
       hint: isNew(book) ? 'Copies on hand.' : stockHint(book),
     })}
-    {field('condition', 'Condition', { choices: CONDITIONS })}
+  </div>
+);
+
+export const OfferFields = ({ field, book }: GroupProps & { book: BookRecord }) => (
+  <Group name="Offer">
     {field('condition_note', 'Note on this copy', { rows: 2, wide: true, hint: 'Shoppers see it.' })}
+    {field('shelf_location', 'Shelf', { hint: 'For the pick list. Shoppers do not see it.' })}
+    {field('price/currency', 'Currency code', { hint: 'Such as EUR or USD.' })}
+    {field('staff_pick', 'Staff pick', { choices: { '': 'No', yes: 'Yes' }, hint: 'Shown on the home page.' })}
+    {field('sales_rank', 'Sales rank', { inputMode: 'numeric', hint: '1 sells best.' })}
     {field('supplier_availability', 'At the supplier', { choices: AVAILABILITIES })}
     {field('embargo_date', 'Not for sale before', {
       type: 'date',
       wide: true,
       hint: 'The day on which an embargo ends.',
     })}
-    {field('shelf_location', 'Shelf', { hint: 'For the pick list. Shoppers do not see it.' })}
-    {field('staff_pick', 'Staff pick', { choices: { '': 'No', yes: 'Yes' }, hint: 'Shown on the home page.' })}
-    {field('sales_rank', 'Sales rank', { inputMode: 'numeric', hint: '1 sells best.' })}
     {isNew(book) && field('id', 'Id', { hint: 'Leave empty to generate one.' })}
   </Group>
 );
 
 export const WorkFields = ({ field }: GroupProps) => (
   <Group name="Work">
-    {field('title', 'Title', { wide: true })}
     {field('subtitle', 'Subtitle', { wide: true })}
-    {field('authors', 'Authors', { ...LIST, wide: true })}
     {field('other_titles', 'Other titles', { ...LIST, wide: true })}
     {field('series/name', 'Series', { wide: true })}
     {field('series/volume', 'Volume', { hint: 'Such as 3, or 1-3 for a set.' })}
@@ -61,7 +69,6 @@ export const WorkFields = ({ field }: GroupProps) => (
 
 export const EditionFields = ({ field, children }: GroupProps & { children: ReactNode }) => (
   <Group name="Edition">
-    {field('isbn13', 'ISBN')}
     {field('binding', 'Binding', { choices: BINDINGS })}
     {field('language', 'Language', { hint: 'Such as en or English.' })}
     {field('publication_date', 'Publication date', { hint: 'YYYY, YYYY-MM or YYYY-MM-DD.' })}

@@ -4,7 +4,7 @@ import { ApiError, errorMessage } from '../api';
 import { isNew, saveBook, type BookRecord } from '../books';
 import { Field, type FieldOptions } from '../field';
 import { currencyOf, fieldErrorsOf, recordOf, textsOf, type FieldErrors, type FieldName } from './book_fields';
-import { Contributors, EditionFields, OfferFields, ProtectedFields, WorkFields } from './book_fieldsets';
+import { Contributors, EditionFields, MainFields, OfferFields, ProtectedFields, WorkFields } from './book_fieldsets';
 import { useLeaveConfirmation } from './leave_confirmation';
 
 // Holds the form's values and saves them. A failed save keeps them.
@@ -84,7 +84,11 @@ export function BookForm({
     form.current?.focus();
     form.current?.parentElement?.scrollIntoView();
   }, []);
-  useEffect(() => form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus(), [failure]);
+  const details = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    if (details.current?.querySelector('[aria-invalid=true]')) details.current.open = true;
+    form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus();
+  }, [failure]);
   return (
     <form
       ref={form}
@@ -94,14 +98,18 @@ export function BookForm({
       aria-label={isNew(book) ? 'New book' : 'Book'}
       onSubmit={save}
     >
-      <OfferFields field={field} book={book} currency={currency} />
-      <WorkFields field={field} />
-      <EditionFields field={field}>
-        <Contributors people={people} error={failure.errors.contributors} onChange={setPeople} />
-      </EditionFields>
-      {book.protected_fields && (
-        <ProtectedFields names={book.protected_fields} released={released} onChange={setReleased} />
-      )}
+      <MainFields field={field} book={book} currency={currency} />
+      <details ref={details} open={book.price.currency === ''}>
+        <summary>More fields: note, shelf, description, series, publisher and others</summary>
+        <OfferFields field={field} book={book} />
+        <WorkFields field={field} />
+        <EditionFields field={field}>
+          <Contributors people={people} error={failure.errors.contributors} onChange={setPeople} />
+        </EditionFields>
+        {book.protected_fields && (
+          <ProtectedFields names={book.protected_fields} released={released} onChange={setReleased} />
+        )}
+      </details>
       {failure.message && (
         <div className="notice bad">
           <p role="alert">{failure.message}</p>

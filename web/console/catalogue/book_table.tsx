@@ -8,6 +8,7 @@ import {
   type Header,
 } from '@tanstack/react-table';
 import type { ComponentType } from 'react';
+import { isOnSale } from '../books';
 import { count } from '../format';
 import type { ReportOutcome } from '../outcome';
 import { useHasScope } from '../session';
@@ -33,6 +34,11 @@ const ActionsCell = (props: CellProps & Actions) => (
   </>
 );
 
+function availabilityOf(item: Item) {
+  if (!isOnSale(item)) return 'Off sale';
+  return item.available > 0 ? count(item.available) : 'Sold out';
+}
+
 const cellOf =
   (Cell: ComponentType<CellProps & Actions>) =>
   <T,>({ row, table }: CellContext<Item, T>) => <Cell item={row.original} {...(table.options.meta as Actions)} />;
@@ -46,7 +52,7 @@ const COLUMNS = [
   columns.accessor('committed', { header: 'To ship', cell: ({ getValue }) => count(getValue()), enableSorting: false }),
   columns.accessor('available', {
     header: 'Available',
-    cell: ({ getValue }) => (getValue() > 0 ? count(getValue()) : 'Sold out'),
+    cell: ({ row }) => availabilityOf(row.original),
   }),
   columns.display({ id: 'actions', header: 'Actions', cell: cellOf(ActionsCell) }),
 ];

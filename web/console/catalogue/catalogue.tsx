@@ -50,6 +50,7 @@ function Filters({
         {...filter('stock')}
       />
       <Field label="New or used" choices={{ '': 'Any', new: 'New', used: 'Used' }} {...filter('condition')} />
+      <Field label="Status" choices={{ '': 'Any', on_sale: 'On sale', off_sale: 'Off sale' }} {...filter('status')} />
       <Field label="Cover image" choices={{ '': 'Any', missing: 'Missing' }} {...filter('cover')} />
     </form>
   );
@@ -93,7 +94,7 @@ function useBookPage(query: string) {
 }
 
 export function Catalogue() {
-  const { query, filter } = useFilters(['q', 'stock', 'condition', 'cover', 'sort']);
+  const { query, filter } = useFilters(['q', 'stock', 'condition', 'status', 'cover', 'sort']);
   const { page, error, outdated, reload, pager } = useBookPage(query);
   const { report, announce, outcome } = useOutcome(reload);
   const [edited, setEdited] = useState<EditedBook>();

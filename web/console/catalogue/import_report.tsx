@@ -179,7 +179,8 @@ function Effects({ report }: { report: Report }) {
         {refused > 0 ? 'The valid lines add' : 'They add'} {plural(inserted, 'book')} and change {count(changed)};{' '}
         {count(unchanged)} unchanged.
       </h2>
-      {withdrawn > 0 && <p>{plural(withdrawn, 'book')} marked as deleted or not for sale would be removed.</p>}
+      {withdrawn > 0 && <p>{plural(withdrawn, 'book')} marked as deleted or not for sale would be taken off sale.</p>}
+      {report.deleted > 0 && <p>{count(report.deleted)} of them would be deleted (no copies, edits or uploads).</p>}
       <Table
         name="Changes"
         headers={['Book', 'Change']}
@@ -278,7 +279,7 @@ export function DryRunReport({ name, report, mapping, outdated, map, act }: DryR
 }
 
 export const ImportResult = ({
-  report: { inserted, changed, recounted, withdrawn, refused, covers, withheld },
+  report: { inserted, changed, recounted, withdrawn, deleted, refused, covers, withheld },
 }: {
   report: Report;
 }) => (
@@ -286,7 +287,8 @@ export const ImportResult = ({
     <p>
       Imported: {count(inserted)} new, {count(changed)} changed, {count(recounted)} recounted.
     </p>
-    {withdrawn > 0 && <p>{plural(withdrawn, 'book')} removed from sale.</p>}
+    {withdrawn > 0 && <p>{plural(withdrawn, 'book')} taken off sale.</p>}
+    {deleted > 0 && <p>{count(deleted)} of them deleted (no copies, edits or uploads).</p>}
     {withheld > 0 && <p>{plural(withheld, 'price change')} withheld.</p>}
     {covers > 0 && (
       <p>

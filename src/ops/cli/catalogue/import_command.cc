@@ -310,7 +310,8 @@ void add_import(CommandLine& line) {
   command->add_flag("--recount", options.recount,
                     "apply every quantity as a new count, even if unchanged since the last import");
   command->add_flag("--only,--remove-missing", options.remove_missing,
-                    "remove books that are not in the file from sale, e.g. the sample books");
+                    "take books that are not in the file off sale, and delete those of them that "
+                    "have no copies, edits or uploads");
   command
       ->add_option(
           "--model", options.model,

@@ -97,7 +97,7 @@ void print_effects(const json::Value& report, const ImportOptions& options,
                                const std::string& rest) {
     if (count > 0) console.line(std::to_string(count) + " " + (count == 1 ? one : many) + rest);
   };
-  const std::string removed = options.dry_run ? "would be removed" : "removed from sale";
+  const std::string removed = options.dry_run ? "would be taken off sale" : "taken off sale";
   print_count(field_number(report, "/recounted"), "book", "books",
               " recounted, adjusted for shipments and returns since " +
                   terminal::format_local_time(counted_at_ms) +
@@ -113,6 +113,9 @@ void print_effects(const json::Value& report, const ImportOptions& options,
   print_count(field_number(report, "/withdrawn"), "book", "books",
               " marked as deleted or not for sale: " + removed);
   print_count(field_number(report, "/removed"), "book", "books", " not in the file: " + removed);
+  print_count(field_number(report, "/deleted"), "of these books", "of these books",
+              std::string(options.dry_run ? " would be deleted" : " deleted") +
+                  " (no copies, edits or uploads)");
   if (options.remove_missing && !is_complete_import(report)) {
     console.line(std::string("--only removed nothing, because ") +
                  (field_text(report, "/read_error").empty() ? "rejected" : "unread") +
@@ -146,7 +149,8 @@ void print_import_report(const json::Value& report, const ImportOptions& options
   if (options.dry_run) {
     print_preview(report, console);
     print_bounded(field_list(report, "/changes"),
-                  field_number(report, "/changed") + field_number(report, "/withdrawn"),
+                  field_number(report, "/changed") + field_number(report, "/withdrawn") +
+                      field_number(report, "/removed"),
                   kProblemsShownMax, console,
                   [](const json::Value& change) { return field_text(change, ""); });
     print_bounded(field_list(report, "/recounts"), field_number(report, "/recounted"),

@@ -19,7 +19,7 @@ struct ImportOptions {
   std::string precision;                     // "fp32" or "int8"; if empty, the platform's precision
   std::string counted_at;       // time of the stock count; if empty, the file's modification time
   bool recount = false;         // also apply quantities unchanged since the last import
-  bool remove_missing = false;  // remove books that are not in the file from sale
+  bool remove_missing = false;  // delist the books that are not in the file
   bool dry_run = false;         // report the changes without applying them
   std::string currency;         // ISO 4217 code for prices without a currency
   std::string country;          // ISO 3166-1 code for prices that differ by country

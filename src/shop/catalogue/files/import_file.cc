@@ -267,6 +267,7 @@ json::Object import_report_json(const ImportReport& report, bool dry_run, size_t
           {"unchanged", report.unchanged},
           {"withdrawn", report.withdrawn},
           {"removed", report.removed},
+          {"deleted", report.deleted},
           {"refused", report.bad_lines.count},
           {"skipped", report.skipped.count},
           {"repaired", report.warnings.count},

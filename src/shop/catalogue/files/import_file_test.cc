@@ -195,7 +195,9 @@ TEST_F(ImportTest, RejectsNewBookWithoutPrice) {
 
 TEST_F(ImportTest, RemovesMissingBooksOnlyIfNoLineWasRejected) {
   load(kHeader + row("a", 940, 7) + row("b", 940, 7));
-  const auto books = [this] { return query_int("SELECT count(*) AS n FROM catalogue.book"); };
+  const auto books = [this] {
+    return query_int("SELECT count(*) AS n FROM catalogue.published_books");
+  };
   EXPECT_EQ(load(kHeader + row("c", 940, 7) + "b,\n", {.remove_missing = true}).removed, 0);
   EXPECT_EQ(books(), 3) << "a rejected line prevents removal";
   EXPECT_EQ(load(kHeader + row("c", 940, 7), {.dry_run = true, .remove_missing = true}).removed, 2);
@@ -240,6 +242,7 @@ TEST_F(ImportTest, RemovedBookCannotBeHeldUntilItIsAddedAgain) {
       [&] { load(kHeader + row("b", 940, 1), {.remove_missing = true}); }};
   for (const auto& remove : removals) {
     load(kHeader + row("a", 940, 7));
+    load("id,status\na,active\n");
     const std::string sold = reserve(1), released = reserve(1);
     remove();
     sell(sold);
@@ -258,7 +261,7 @@ TEST_F(ImportTest, RowThatRemovesABookAlsoCountsIt) {
        {"id,status,stock\na,sold,0\n", "id,status,stock\na,verkauft,2\n", "id,status\na,sold\n",
         "id,is_sold\na,yes\n", "id,status,stock\na,archived,0\n",
         "id,status,stock,exported_stock\na,sold,0,0\n"}) {
-    load(kHeader + row("a", 940, 2));
+    load("id,status,stock\na,active,2\n");
     EXPECT_EQ(load(file, {.dry_run = true}).recounts.count, 1u) << file;
     EXPECT_EQ(free(), 1) << file;
     EXPECT_EQ(load(file).withdrawn, 1) << file;
@@ -437,7 +440,8 @@ TEST_F(ImportTest, ReportsBadRowsByLineAndImportsTheRest) {
   EXPECT_EQ(report.bad_lines.items[0].reason.substr(0, 12), "price_minor:");
   EXPECT_EQ(report.bad_lines.items[1].line, 4u);
   EXPECT_EQ(report.bad_lines.items[2].line, 5u);
-  EXPECT_EQ(report.bad_lines.items[2].reason, "id: already used in line 2");
+  EXPECT_EQ(report.bad_lines.items[2].reason,
+            "id: already used in line 2; give each book its own id");
   EXPECT_EQ(report.bad_lines.items[3].line, 6u);
 }
 
@@ -464,9 +468,9 @@ TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
 
 TEST_F(ImportTest, BookThatIsAddedAgainWithoutACountReportsItsOldOne) {
   load("id,title,price,currency,stock\na,Odes,5,EUR,4\n");
-  load("id,status\na,draft\n");
+  ASSERT_OK(remove_book("a", database_->pool(), database_->deadline()));
   EXPECT_EQ(load("id,title,price,currency\na,Odes,5,EUR\n").warnings.items.at(0).reason,
-            "stock: is missing, so the book keeps its count from before its removal: 4");
+            "stock: is missing, so the book keeps its count from before its deletion: 4");
 }
 
 TEST_F(ImportTest, PossiblyIncompleteFileNeitherRemovesNorMixesBooks) {

@@ -4,6 +4,7 @@
 
 #include <sstream>
 
+#include "catalogue/book_edit.h"
 #include "catalogue/book_names.h"
 #include "catalogue/files/export.h"
 #include "catalogue/files/import_file.h"
@@ -70,11 +71,12 @@ class CatalogueFiles : public testing::Test {
                        database().pool(), database().clock(), options)
         .value();
   }
-  // Returns "ID PRICE STOCK" for each book.
+  // Returns "ID PRICE STOCK" for each book, and its status unless it is on sale.
   static std::vector<std::string> offers() {
     std::vector<std::string> lines;
     const auto rows = query(
-        "SELECT concat_ws(' ', book_id, price_minor, free) AS line FROM catalogue.book "
+        "SELECT concat_ws(' ', book_id, price_minor, free, nullif(status, 'on_sale')) AS line FROM "
+        "catalogue.book "
         "JOIN inventory.stock USING (book_id) ORDER BY book_id");
     for (const postgres::Row& row : rows.rows_or_die()) lines.push_back(row.text("line"));
     return lines;
@@ -127,8 +129,107 @@ TEST_F(CatalogueFiles, FeedAppliesRepeatsInOrderAndKeepsStockAndUsedCopies) {
 
   const ImportReport deleted =
       load(onix_feed(onix_product(kAtlas, "05", "") + onix_product(kAlmanac, "05", "")));
-  EXPECT_EQ(deleted.withdrawn, 1);
-  EXPECT_THAT(offers(), ElementsAre("n 2000 3", "u 400 1")) << "the shop has copies";
+  EXPECT_EQ(deleted.withdrawn, 2);
+  EXPECT_EQ(deleted.deleted, 1);
+  EXPECT_THAT(deleted.warnings.items.at(0).reason, testing::HasSubstr("your copies are off sale"));
+  EXPECT_THAT(offers(), ElementsAre("n 2000 3 delisted", "u 400 1"));
+  load(onix_feed(onix_book(kAtlas)));
+  EXPECT_THAT(offers(), ElementsAre("n 2000 3", "u 400 1"));
+}
+
+TEST_F(CatalogueFiles, ReservedCopyReturnsWithAllItsData) {
+  load(
+      "id,title,price,stock,condition,condition_note,description,shelf\n"
+      "u,Kites,80,1,good,Signed.,First printing.,A1\n");
+  query("INSERT INTO catalogue.cover (book_id, url, name, bytes) VALUES ('u', '', md5(''), 'x')");
+  const std::string before = exported();
+  const std::string row = "id,title,price,stock,status\nu,Kites,80,1,";
+  EXPECT_THAT(load(row + "reserved\n", {.dry_run = true}).changes.items,
+              ElementsAre("u: taken off sale"));
+  EXPECT_EQ(load(row + "reserved\n").withdrawn, 1);
+  EXPECT_EQ(load(row + "reserved\n").withdrawn, 0);
+  EXPECT_THAT(offers(), ElementsAre("u 8000 1 off_sale"));
+  EXPECT_EQ(load(row + "active\n").changed, 1);
+  EXPECT_EQ(exported(), before);
+  EXPECT_EQ(query("SELECT 1 FROM catalogue.cover WHERE bytes = 'x'").rows(), 1u);
+}
+
+TEST_F(CatalogueFiles, FileWithoutStatusLeavesBookOffSale) {
+  load(onix_feed(onix_book(kAtlas)));
+  load("isbn,status\n" + kAtlas + ",draft\n");
+  load(onix_feed(onix_book(kAtlas) + onix_product(kAtlas, "04", onix_supply("22.00"))));
+  const ImportReport counted = load("isbn,stock\n" + kAtlas + ",2\n");
+  EXPECT_THAT(counted.warnings.items.at(0).reason, testing::HasSubstr("stays off sale"));
+  load(onix_feed(onix_product(kAtlas, "05", "")));
+  load(onix_feed(onix_product(kAtlas, "04", onix_supply("23.00"))));
+  EXPECT_THAT(offers(), ElementsAre(kAtlas + " 2300 2 off_sale"));
+}
+
+TEST_F(CatalogueFiles, OnlyDeletesBooksWithoutCopiesOrEditsAndHidesTheOthers) {
+  load(
+      "id,title,price,stock,condition\ncopies,A,1,1,new\nempty,B,1,0,new\npriced,C,1,0,new\n"
+      "sold,D,1,1,new\ntyped,E,1,0,good\ndraft,F,1,0,new\n");
+  load("id,price\npriced,2\n");
+  query("UPDATE inventory.stock SET sold = 1 WHERE book_id = 'sold'");
+  load("id,stock\nsold,0\n");
+  BookRow typed{
+      read_editable_book("typed", database().pool(), database().deadline()).value()->listed.book};
+  typed.book.condition_note = "Signed.";
+  ASSERT_OK(replace_book(typed, std::nullopt, database().pool(), database().deadline()));
+
+  const std::string file = "id,title,price,stock,status\nlisted,G,1,0,\ndraft,F,1,0,draft\n";
+  for (const bool dry_run : {true, false}) {
+    const ImportReport report = load(file, {.dry_run = dry_run, .remove_missing = true});
+    EXPECT_EQ(report.withdrawn, 1);
+    EXPECT_EQ(report.removed, 5);
+    EXPECT_EQ(report.deleted, 1);
+  }
+  EXPECT_THAT(offers(),
+              ElementsAre("copies 100 1 delisted", "draft 100 0 off_sale", "listed 100 0",
+                          "priced 200 0 delisted", "sold 100 -1 delisted", "typed 100 0 delisted"));
+  EXPECT_EQ(load(file, {.remove_missing = true}).removed, 0);
+}
+
+TEST_F(CatalogueFiles, CountByIsbnPrefersTheCopyThatIsOnSale) {
+  load("id,isbn,title,condition,price,stock\na," + kAtlas + ",Kites,good,8,1\nb," + kAtlas +
+       ",Kites,poor,3,1\n");
+  load("id,status\na,sold\n");
+  EXPECT_TRUE(load("isbn,stock\n" + kAtlas + ",2\n").complete());
+  EXPECT_THAT(offers(), ElementsAre("a 800 0 off_sale", "b 300 2"));
+}
+
+TEST_F(CatalogueFiles, RowWithoutSkuIsIdentifiedByItsTitle) {
+  const std::string file =
+      "name,sku,price,series,volume,condition_note\nKites,,9,,,\nKnots,,8,K,1,\nKnots,,8,K,2,"
+      "\nKnots,,8,K,2,Torn\n";
+  EXPECT_EQ(load(file).inserted, 4);
+  EXPECT_EQ(load(file).unchanged, 4);
+}
+
+TEST_F(CatalogueFiles, SoldRowWithOnlyAnIsbnFindsTheOnlyUsedCopy) {
+  load("id,isbn,title,condition,price,stock\na," + kAtlas + ",Kites,good,8,1\n");
+  load("isbn,title,status\n" + kAtlas + ",Kites,draft\n");
+  EXPECT_THAT(offers(), ElementsAre("a 800 1"));
+  load("isbn,status\n" + kAtlas + ",sold\n");
+  EXPECT_THAT(offers(), ElementsAre("a 800 0 off_sale"));
+}
+
+TEST_F(CatalogueFiles, FeedReturnsTheBookThatItDelistedBesideOneThatIsOffSale) {
+  load("id,isbn,title,price,stock\na," + kAtlas + ",Kites,8,1\nb," + kAtlas + ",Kites,9,1\n");
+  load("id,status\nb,draft\n");
+  load(onix_feed(onix_product(kAtlas, "05", "")));
+  EXPECT_TRUE(load(onix_feed(onix_book(kAtlas))).complete());
+  EXPECT_THAT(offers(), ElementsAre("a 2000 1", "b 900 1 off_sale"));
+}
+
+TEST_F(CatalogueFiles, OldExportReportsThatItPutsABookBackOnSale) {
+  load("id,title,price\na,Kites,9\n");
+  std::string old = exported();
+  load("id,status\na,reserved\n");
+  EXPECT_EQ(load(old, {.dry_run = true}).warnings.items.at(0).reason,
+            "status: puts the book back on sale");
+  load(old.erase(old.find("on_sale"), 7));
+  EXPECT_THAT(offers(), ElementsAre("a 900 0 off_sale"));
 }
 
 TEST_F(CatalogueFiles, TruncatedFeedAndSkippedRecordRemoveNothing) {
@@ -202,7 +303,7 @@ TEST_F(CatalogueFiles, DraftWithdrawsBookUnlessTheFileAlsoOffersIt) {
   load("id,title,price\na,Kites,10\nb,Knots,10\n");
   EXPECT_TRUE(load("id,title,price,status\na,Kites,10,draft\nb,Knots,11,active\nb,Knots,12,draft\n")
                   .complete());
-  EXPECT_THAT(offers(), ElementsAre("b 1100 0"));
+  EXPECT_THAT(offers(), ElementsAre("a 1000 0 off_sale", "b 1100 0"));
 }
 
 TEST_F(CatalogueFiles, ReportListsAreBoundedAndCountsAreExact) {
@@ -272,6 +373,7 @@ BookRow any_row(const std::string& id) {
             .sales_rank = 1'000,
             .staff_pick = *rc::gen::arbitrary<bool>(),
             .embargo_date = one_of({"", "1999-02-03"}),
+            .status = any_value<SaleStatus>(),
             .protected_fields = {"cover_url", "price"}};
   if (*rc::gen::arbitrary<bool>()) book.isbn13 = kAtlas;
   if (*rc::gen::arbitrary<bool>()) book.year = *rc::gen::element(-400, 8, 2011);
@@ -308,8 +410,9 @@ TEST_F(CatalogueFiles, ExportImportedIntoEmptyCatalogueGivesEqualBooks) {
         clear();
         RC_ASSERT(load(file).complete());
         for (const BookRow& row : rows) {
-          RC_ASSERT(Store(database().pool()).get(row.book.id, database().deadline())->book ==
-                    row.book);
+          const auto stored =
+              read_editable_book(row.book.id, database().pool(), database().deadline());
+          RC_ASSERT(stored.value()->listed.book == row.book);
         }
         RC_ASSERT(exported() == file);
       },

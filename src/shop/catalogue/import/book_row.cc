@@ -33,8 +33,11 @@ bool is_same_offer(const Book& given, const Book& stored) {
 
 bool may_be_count_of(const BookRow& row, const Book& stored) {
   const Book& given = row.book;
-  if (row.action != RowAction::kUpsert) return false;
-  if (!row.stock || given.price.minor != 0 || !given.condition_note.empty()) return false;
+  // A draft with a title is a product of its own, which may only share the ISBN.
+  const bool counts = row.action == RowAction::kUpsert
+                          ? row.stock.has_value()
+                          : row.action == RowAction::kWithdraw && given.title.empty();
+  if (!counts || given.price.minor != 0 || !given.condition_note.empty()) return false;
   const bool has_condition = is_used_offer(given) || row.replaced.contains(Field::kCondition);
   return !has_condition || given.condition == stored.condition;
 }
@@ -63,7 +66,11 @@ std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const Books
     if (is_same_offer(row.book, stored)) same.push_back(&stored);
     if (may_be_count_of(row, stored)) counted.push_back(&stored);
   }
-  const auto& matching = same.empty() ? counted : same;
+  auto& matching = same.empty() ? counted : same;
+  for (const SaleStatus status : {SaleStatus::kOffSale, SaleStatus::kDelisted}) {
+    const auto has_status = [&](const Book* book) { return book->status == status; };
+    if (!std::ranges::all_of(matching, has_status)) std::erase_if(matching, has_status);
+  }
   if (matching.size() > 1) {
     return RowProblem{"", "has an ISBN shared by " + matching[0]->id + " and " + matching[1]->id +
                               "; add an id column to choose one"};
@@ -130,6 +137,7 @@ void merge_existing(BookRow& row, const Book& existing) {
     // The series and the condition have been merged before these two.
     if (field == Field::kVolume && book.series != existing.series) return;
     if (field == Field::kConditionNote && book.condition != existing.condition) return;
+    if (field == Field::kStatus && existing.status == SaleStatus::kDelisted) return;
     if (book.*member == empty.*member && !row.replaced.contains(field))
       book.*member = existing.*member;
   });
@@ -137,8 +145,8 @@ void merge_existing(BookRow& row, const Book& existing) {
 
 bool is_protectable(std::string_view name) {
   using enum Field;
-  constexpr Field kNotFromFeeds[] = {kIsbn13,        kCondition, kConditionNote,
-                                     kShelfLocation, kSalesRank, kStaffPick};
+  constexpr Field kNotFromFeeds[] = {kIsbn13,    kCondition, kConditionNote, kShelfLocation,
+                                     kSalesRank, kStaffPick, kStatus};
   const auto field = from_name<Field>(name);
   return field ? std::ranges::count(kNotFromFeeds, *field) == 0 : name == kCoverField;
 }

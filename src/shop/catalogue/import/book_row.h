@@ -16,8 +16,8 @@ namespace bookstore::catalogue {
 
 enum class RowAction {
   kUpsert,
-  kWithdraw,  // The shop does not offer the book, as with a draft: remove it from the catalogue.
-  kDelist     // The supplier has deleted its record: remove the book unless the shop has copies.
+  kWithdraw,  // The shop does not offer the book, as with a draft: Store::take_off_sale().
+  kDelist     // The supplier has deleted its record: Store::delist().
 };
 
 // What a file states about one book. An attribute of `book` that has its empty value (a price of 0,
@@ -60,8 +60,9 @@ std::string offer_id(const BookRow& row);
 // its offer_id(). A row without an id matches
 // - the new offer of its ISBN, if the row is new or has no condition;
 // - the used offer with the same grade and note, if the row is used;
-// - otherwise, if the row is only a stock count, the one offer that does not contradict it.
-// Returns a problem if several offers match.
+// - otherwise, if the row is only a stock count or a status, the one offer that does not contradict
+// it. Offers that are on sale have precedence, and then delisted ones. Returns a problem if several
+// offers match.
 std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const BooksById& books);
 
 // Merges an imported row with the stored version of the same book. Pure functions, used by the
@@ -69,7 +70,7 @@ std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const Books
 
 // Fills the fields that `row` does not provide from `existing`, and gives the row the existing id.
 // A field in `row.replaced` counts as provided even if it is empty. A volume is not kept for
-// another series, nor a condition note for another condition.
+// another series, nor a condition note for another condition. A delisted book is on sale again.
 void merge_existing(BookRow& row, const Book& existing);
 
 // The name of the cover in Book::protected_fields. The other names are those of Field.

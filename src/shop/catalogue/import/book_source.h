@@ -110,8 +110,9 @@ struct ImportReport {
   int64_t inserted = 0;
   int64_t changed = 0;
   int64_t unchanged = 0;
-  int64_t withdrawn = 0;             // Books deleted because a record says so.
-  int64_t removed = 0;               // Books deleted by ImportOptions::remove_missing.
+  int64_t withdrawn = 0;             // Books taken off sale or deleted because a record says so.
+  int64_t removed = 0;               // The same by ImportOptions::remove_missing.
+  int64_t deleted = 0;               // The books of both counts that are deleted.
   size_t covers_queued = 0;          // Cover images queued for download.
   BoundedList<Recount> recounts;     // Only books that already had stock.
   size_t outdated_counts = 0;        // Counts ignored because the book has a more recent count.

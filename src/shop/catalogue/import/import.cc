@@ -18,7 +18,7 @@ constexpr size_t kBatchRows = 100;
 constexpr base::DurationMs kBatchTimeoutMs = 30'000;
 constexpr base::DurationMs kWholeCatalogueTimeoutMs = 120'000;
 
-// $1: the imported ids. $2: the ids, ISBNs or titles of skipped records. $3: keep used copies.
+// $1: the ids in the file. $2: the ids, ISBNs or titles of skipped records. $3: keep used copies.
 constexpr postgres::Statement kFindMissing{
     "SELECT book_id FROM catalogue.book WHERE condition = 'new' OR NOT $3::boolean "
     "EXCEPT SELECT unnest($1::text[]) "
@@ -45,6 +45,8 @@ void add_batch_report(ImportReport batch, ImportReport& total) {
   total.changed += batch.changed;
   total.unchanged += batch.unchanged;
   total.withdrawn += batch.withdrawn;
+  total.removed += batch.removed;
+  total.deleted += batch.deleted;
   total.covers_queued += batch.covers_queued;
   total.outdated_counts += batch.outdated_counts;
   total.repeated_counts += batch.repeated_counts;
@@ -97,12 +99,13 @@ class Importer {
     if (state_.options.remove_missing && report_.complete() && !report_.source.may_lack_books &&
         !state_.imported.empty()) {
       BOOKSTORE_ASSIGN_OR_RETURN(
-          report_.removed, run_transaction<int64_t>(
-                               state_.options, pool_, after(kWholeCatalogueTimeoutMs),
-                               [this](auto& transaction) { return remove_missing(transaction); }));
+          ImportReport removal,
+          run_transaction<ImportReport>(
+              state_.options, pool_, after(kWholeCatalogueTimeoutMs),
+              [this](auto& transaction) { return remove_missing(transaction); }));
+      add_batch_report(std::move(removal), report_);
     }
-    if (!state_.options.dry_run &&
-        report_.inserted + report_.changed + report_.withdrawn + report_.removed > 0) {
+    if (!state_.options.dry_run && report_.inserted + report_.changed + report_.deleted > 0) {
       BOOKSTORE_RETURN_IF_ERROR(Store(pool_).refresh_vocabulary(after(kWholeCatalogueTimeoutMs)));
     }
     return std::move(report_);
@@ -121,6 +124,9 @@ class Importer {
             state_.options, pool_, after(kBatchTimeoutMs),
             [this](auto& transaction) { return import_batch(transaction, batch_, state_); }));
     state_.imported.merge(result.imported);
+    if (state_.options.remove_missing)
+      withdrawn_ids_.insert(withdrawn_ids_.end(), result.withdrawn_ids.begin(),
+                            result.withdrawn_ids.end());
     for (const auto& [id, copies] : result.withdrawn_counts) withdrawn_counts_[id] = copies;
     add_batch_report(std::move(result.report), report_);
     batch_.clear();
@@ -146,24 +152,24 @@ class Importer {
     return absl::OkStatus();
   }
 
-  absl::StatusOr<int64_t> remove_missing(postgres::Transaction& transaction) const {
-    std::vector<std::string> imported;
-    for (const auto& [id, line] : state_.imported) imported.push_back(id);
+  absl::StatusOr<ImportReport> remove_missing(postgres::Transaction& transaction) const {
+    std::vector<std::string> listed = withdrawn_ids_;
+    for (const auto& [id, line] : state_.imported) listed.push_back(id);
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto found,
-        transaction.query(kFindMissing, {imported, skipped_names_, state_.options.supplier_feed}));
+        transaction.query(kFindMissing, {listed, skipped_names_, state_.options.supplier_feed}));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto missing, postgres::all<std::string>(found));
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto removed, Store::remove(transaction, missing));
-    // A dry run has rolled back the withdrawals, so those books are missing too.
-    const int64_t counted = state_.options.dry_run ? report_.withdrawn : 0;
-    return std::max<int64_t>(0, removed - counted);
+    ImportReport report;
+    BOOKSTORE_ASSIGN_OR_RETURN(report.removed,
+                               delist_books(transaction, missing, state_.options, report));
+    return report;
   }
 
   ImportState state_;
   postgres::Pool& pool_;
   const base::Clock& clock_;
   std::vector<SourceRecord> batch_;
-  std::vector<std::string> skipped_names_;
+  std::vector<std::string> skipped_names_, withdrawn_ids_;
   CopiesById withdrawn_counts_;
   ImportReport report_;
 };

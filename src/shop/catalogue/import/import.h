@@ -29,8 +29,8 @@ struct ImportOptions {
   // of an added book count as edits.
   bool typed = false;
   bool dry_run = false;  // Produce the full report, but roll back all changes.
-  // Delete all books that are not in the file. Nothing is deleted unless the report is complete(),
-  // because a rejected or unread record may describe a book that should be kept.
+  // Apply Store::delist() to the books that are not in the file. That is omitted unless the report
+  // is complete(), because a rejected or unread record may describe a book that should be kept.
   bool remove_missing = false;
   // The file is a supplier's feed. A second record of a book is then an update instead of an error,
   // and `remove_missing` keeps used copies, which no supplier lists. Protected fields stay.

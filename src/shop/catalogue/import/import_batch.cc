@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <vector>
 
 #include "base/status.h"
@@ -63,6 +62,7 @@ void complete_from_other_offer(BookRow& row, const BooksById& books) {
   edition.barcodes.clear();
   edition.shelf_location.clear();
   edition.staff_pick = false;
+  edition.status = SaleStatus::kOnSale;
   merge_existing(row, edition);
 }
 
@@ -74,6 +74,13 @@ bool is_other_book(const BookRow& row, const Book& stored) {
          book.title != stored.title && !row.replaced.contains(Field::kAuthors);
 }
 
+constexpr char kTakenOffSale[] = "taken off sale";
+
+void describe_each(const std::vector<std::string>& book_ids, const char* change,
+                   ImportReport& report) {
+  for (const std::string& id : book_ids) report.changes.add(id + ": " + change);
+}
+
 // Applies the records to a copy of the stored books, and then writes the difference.
 class ImportBatch {
  public:
@@ -83,17 +90,16 @@ class ImportBatch {
   absl::StatusOr<BatchResult> run(std::span<const SourceRecord> records) {
     BOOKSTORE_RETURN_IF_ERROR(read_stored(records));
     for (const SourceRecord& record : records) apply(record);
-    if (!withdrawn_.empty()) {
-      const std::vector<std::string> ids(withdrawn_.begin(), withdrawn_.end());
-      BOOKSTORE_ASSIGN_OR_RETURN(report_.withdrawn, Store::remove(transaction_, ids));
-    }
-    if (!accepted_.empty()) {
-      BOOKSTORE_RETURN_IF_ERROR(write_books());
-      BOOKSTORE_RETURN_IF_ERROR(queue_covers());
-      // Last, because it locks stock rows, which checkouts need, until the commit.
-      BOOKSTORE_RETURN_IF_ERROR(write_stock());
-    }
-    return BatchResult{std::move(report_), std::move(imported_), std::move(withdrawn_counts_)};
+    BOOKSTORE_RETURN_IF_ERROR(write_books());
+    BOOKSTORE_RETURN_IF_ERROR(queue_covers());
+    BOOKSTORE_RETURN_IF_ERROR(write_withdrawals());
+    // Last, because it locks stock rows, which checkouts need, until the commit.
+    BOOKSTORE_RETURN_IF_ERROR(write_stock());
+    std::vector<std::string> withdrawn_ids;
+    withdrawn_ids.reserve(withdrawn_.size());
+    for (const auto& [id, action] : withdrawn_) withdrawn_ids.push_back(id);
+    return BatchResult{std::move(report_), std::move(imported_), std::move(withdrawn_ids),
+                       std::move(withdrawn_counts_)};
   }
 
   absl::StatusOr<ImportReport> run(const CopiesById& counts) {
@@ -176,7 +182,7 @@ class ImportBatch {
     report_.skip({record.line, skipped.reason, record.label});
     if (!options_.supplier_feed) return;
     for (const auto& [id, book] : books_) {
-      if (book.condition != Condition::kNew ||
+      if (book.condition != Condition::kNew || book.status != SaleStatus::kOnSale ||
           (id != skipped.book_id && book.isbn13 != skipped.book_id))
         continue;
       report_.warnings.add(message(
@@ -238,14 +244,15 @@ class ImportBatch {
                       row.by_isbn
                           ? RowProblem{"isbn13", "already used in line " + std::to_string(*line) +
                                                      "; add an id column to list separate copies"}
-                          : RowProblem{"id", "already used in line " + std::to_string(*line)});
+                          : RowProblem{"id", "already used in line " + std::to_string(*line) +
+                                                 "; give each book its own id"});
       }
       // A dry run has rolled back the batch that added the book.
       if (options_.dry_run && match.stored == nullptr && state_.imported.contains(match.id)) return;
     }
     if (match.stored != nullptr && is_other_book(row, *match.stored)) {
       return reject(record, {"id", "belongs to \"" + match.stored->title +
-                                       "\", which has another ISBN; use another id, or remove "
+                                       "\", which has another ISBN; use another id, or delete "
                                        "that book first"});
     }
     if (match.stored != nullptr) merge_existing(row, *match.stored);
@@ -263,18 +270,30 @@ class ImportBatch {
       report_.warnings.add(message(record, warning));
     if (match.stored == nullptr && !row.stock && !options_.supplier_feed)
       report_.warnings.add(message(record, {"stock", missing_stock_warning(match.id)}));
+    if (match.stored != nullptr && match.stored->status == SaleStatus::kOffSale)
+      warn_of_status(record, row);
     imported_.emplace(match.id, record.line);
     withdrawn_.erase(match.id);
     books_[match.id] = row.book;
     accepted_[match.id] = std::move(row);
   }
 
-  // The stock of a book outlasts its removal from the catalogue.
+  // For the merged row of a book that is off sale. An export may predate that decision.
+  void warn_of_status(const SourceRecord& record, const BookRow& row) {
+    if (!row.replaced.contains(Field::kStatus) && !options_.supplier_feed) {
+      report_.warnings.add(message(
+          record, {"status", "is missing, so the book stays off sale; write active to sell it"}));
+    } else if (row.exported_stock && row.book.status == SaleStatus::kOnSale) {
+      report_.warnings.add(message(record, {"status", "puts the book back on sale"}));
+    }
+  }
+
+  // The stock of a book outlasts its deletion.
   std::string missing_stock_warning(const std::string& id) const {
     const auto count = counts_.find(id);
     if (count == counts_.end() || count->second.on_hand == 0)
       return "is missing, so the new book has no copies";
-    return "is missing, so the book keeps its count from before its removal: " +
+    return "is missing, so the book keeps its count from before its deletion: " +
            std::to_string(count->second.on_hand);
   }
 
@@ -284,7 +303,7 @@ class ImportBatch {
     if (!changes.empty()) report_.changes.add(row.book.id + ": " + changes);
   }
 
-  // The book may have been removed before, and paid orders may still need its copies.
+  // The book may have been deleted, and paid orders may still need its copies.
   void keep_withdrawn_count(const SourceRecord& record, const BookRow& row, const std::string& id) {
     if (row.action != RowAction::kWithdraw || !counts_.contains(id)) return;
     for (const RowProblem& warning : record.warnings)
@@ -294,27 +313,47 @@ class ImportBatch {
   }
 
   void withdraw(const SourceRecord& record, RowAction action, const OfferMatch& match) {
-    const auto skip = [&](const char* reason) {
-      report_.skip({record.line, reason, record.label});
-    };
     // A shop system gives the draft copy of a product the identifiers of the original.
-    const bool offered_by_file = !options_.supplier_feed && earlier_line(match.id).has_value();
-    if (match.stored == nullptr || offered_by_file) {
-      return skip(action == RowAction::kDelist ? "deletion of a book that is not in the catalogue"
-                                               : "not for sale, such as a draft or a sold copy");
+    if (!options_.supplier_feed && earlier_line(match.id)) {
+      return report_.skip(
+          {record.line, "not for sale, but an earlier row keeps the book on sale", record.label});
+    }
+    if (match.stored != nullptr) withdrawn_[match.id] = action;
+    if (match.stored == nullptr || match.stored->status == SaleStatus::kOffSale ||
+        (action == RowAction::kDelist && match.stored->status == SaleStatus::kDelisted)) {
+      return report_.skip({record.line,
+                           action == RowAction::kDelist
+                               ? "deletion of a book that is not on sale"
+                               : "not for sale, such as a draft or a sold copy",
+                           record.label});
     }
     const auto count = counts_.find(match.id);
     if (action == RowAction::kDelist && count != counts_.end() && count->second.on_hand > 0) {
-      imported_.emplace(match.id, record.line);
-      return skip("deleted by the supplier, but kept because the shop has copies");
+      report_.warnings.add({record.line,
+                            "the supplier has deleted " + match.id +
+                                ", so your copies are off sale; put it "
+                                "back in the console to sell them",
+                            record.label});
     }
-    if (options_.dry_run) report_.changes.add(match.id + ": removed from sale");
-    withdrawn_.insert(match.id);
-    accepted_.erase(match.id);
-    books_.erase(match.id);
+  }
+
+  absl::Status write_withdrawals() {
+    std::vector<std::string> drafts, deletions;
+    for (const auto& [id, action] : withdrawn_)
+      (action == RowAction::kDelist ? deletions : drafts).push_back(id);
+    if (!deletions.empty()) {
+      BOOKSTORE_ASSIGN_OR_RETURN(report_.withdrawn,
+                                 delist_books(transaction_, deletions, options_, report_));
+    }
+    if (drafts.empty()) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto hidden, Store::take_off_sale(transaction_, drafts));
+    report_.withdrawn += std::ssize(hidden);
+    if (options_.dry_run) describe_each(hidden, kTakenOffSale, report_);
+    return absl::OkStatus();
   }
 
   absl::Status write_books() {
+    if (accepted_.empty()) return absl::OkStatus();
     std::vector<Book> books;
     books.reserve(accepted_.size());
     for (const auto& [id, row] : accepted_) books.push_back(row.book);
@@ -379,7 +418,7 @@ class ImportBatch {
   std::map<std::string, StoredCount> counts_;
   std::map<std::string, std::string> cover_urls_;  // Not read for a feed.
   std::map<std::string, BookRow> accepted_;
-  std::set<std::string> withdrawn_;
+  std::map<std::string, RowAction> withdrawn_;
   CopiesById withdrawn_counts_;
   LinesById imported_;
   ImportReport report_;
@@ -391,6 +430,18 @@ absl::StatusOr<BatchResult> import_batch(postgres::Transaction& transaction,
                                          std::span<const SourceRecord> records,
                                          const ImportState& state) {
   return ImportBatch(transaction, state).run(records);
+}
+
+absl::StatusOr<int64_t> delist_books(postgres::Transaction& transaction,
+                                     const std::vector<std::string>& book_ids,
+                                     const ImportOptions& options, ImportReport& report) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const DelistReport delisted, Store::delist(transaction, book_ids));
+  report.deleted += std::ssize(delisted.deleted);
+  if (options.dry_run) {
+    describe_each(delisted.hidden, kTakenOffSale, report);
+    describe_each(delisted.deleted, "deleted", report);
+  }
+  return std::ssize(delisted.hidden) + std::ssize(delisted.deleted);
 }
 
 absl::StatusOr<ImportReport> import_counts(postgres::Transaction& transaction,

@@ -22,13 +22,19 @@ struct ImportState {
 struct BatchResult {
   ImportReport report;
   LinesById imported;
-  CopiesById withdrawn_counts;  // Of the rows that are not for sale. Not written yet.
+  std::vector<std::string> withdrawn_ids;  // Of the stored books that a record withdraws.
+  CopiesById withdrawn_counts;             // Of the rows that are not for sale. Not written yet.
 };
 
 // Applies validated records in their order. Takes the import lock.
 absl::StatusOr<BatchResult> import_batch(postgres::Transaction& transaction,
                                          std::span<const SourceRecord> records,
                                          const ImportState& state);
+
+// Applies Store::delist(), adds the result to `report`, and returns the number of changed books.
+absl::StatusOr<int64_t> delist_books(postgres::Transaction& transaction,
+                                     const std::vector<std::string>& book_ids,
+                                     const ImportOptions& options, ImportReport& report);
 
 // Applies stock counts, also of books that are not in the catalogue. Takes the import lock.
 absl::StatusOr<ImportReport> import_counts(postgres::Transaction& transaction,

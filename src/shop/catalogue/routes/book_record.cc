@@ -147,6 +147,8 @@ void read_plain_members(RecordReader& reader, catalogue::BookRow& row) {
   book.sales_rank = reader.small_integer("sales_rank");
   book.staff_pick = reader.flag("staff_pick");
   book.embargo_date = reader.text("embargo_date");
+  book.status = reader.enumeration("status", catalogue::SaleStatus::kOnSale);
+  if (reader.find("status") != nullptr) row.replaced.insert(catalogue::Field::kStatus);
   book.protected_fields = reader.text_list("protected_fields");
   row.release_fields = reader.text_list("release_fields");
   row.cover_url = reader.text("cover_url");
@@ -207,6 +209,7 @@ json::Object book_record_json(const catalogue::EditableBook& book) {
   if (!stored.protected_fields.empty())
     record["protected_fields"] = json::encode(stored.protected_fields);
   if (!book.cover_url.empty()) record["cover_url"] = book.cover_url;
+  record["status"] = std::string(name_of(stored.status));
   record["on_hand"] = book.on_hand;
   record["committed"] = book.committed;
   record["available"] = book.available;

@@ -108,8 +108,10 @@ constexpr api::Route kReplaceBook{
     .id = "replaceBook",
     .summary = "Replace a book",
     .description =
-        "Replaces every field of a book, and clears those that are omitted. The stock changes only "
-        "if `stock` is given. ONIX feeds no longer change an edited field, until a request lists "
+        "Replaces every field of a book, and clears those that are omitted. The stock and the "
+        "status "
+        "change only if they are given. ONIX feeds no longer change an edited field, until a "
+        "request lists "
         "it in `release_fields`.",
     .scope = operators::kCatalogue,
     .audit = "book.replace",
@@ -137,15 +139,15 @@ constexpr api::Route kDeleteBook{
     .method = "DELETE",
     .path = "/admin/v1/books/{id}",
     .id = "deleteBook",
-    .summary = "Remove a book from sale",
+    .summary = "Delete a book",
     .description =
-        "Removes a book from the shop, so that it can no longer be viewed or ordered. An order "
-        "that has no copy yet, such as one in review, fails without a charge. Paid orders and the "
-        "copies on hand remain. Importing the book again restores it.",
+        "Deletes a book with its edits and its cover. To hide it and keep them, set its `status` "
+        "with `replaceBook` instead. In both cases, an order that has no copy yet, such as one in "
+        "review, fails without a charge. Paid orders and the copies on hand remain.",
     .scope = operators::kCatalogue,
     .audit = "book.delete",
     .parameters = {{"id", "BookId"}},
-    .responses = {{204, "The book was removed from sale."}},
+    .responses = {{204, "The book was deleted."}},
     .problems = {"no_such_book"},
 };
 absl::Status delete_book(api::Call& call) {

@@ -49,7 +49,7 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
     "subjects": ["sea"], "description": "One.\n\nTwo.", "supplier_availability": "forthcoming",
     "condition": "good", "condition_note": "Faded.", "barcodes": ["0042"], "stock": 4,
     "edition": "2nd", "page_count": 96, "shelf_location": "Attic", "sales_rank": 7,
-    "staff_pick": true, "embargo_date": "2020-03-01",
+    "staff_pick": true, "embargo_date": "2020-03-01", "status": "on_sale",
     "price": {"currency": "EUR", "minor": 700}, "cover_url": "http://127.0.0.1:1/a.png"})")
                           ->as_object();
   for (const std::string_view name : catalogue::kNames<catalogue::Field>)
@@ -73,8 +73,45 @@ TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
   cleared.erase("revision");
   EXPECT_EQ(json::Value(cleared),
             *json::parse(R"({"id": "tides", "title": "Tides", "authors": [], "language": "und",
-    "subjects": [], "description": "", "condition": "new", "available": 4,
+    "subjects": [], "description": "", "condition": "new", "status": "on_sale", "available": 4,
     "on_hand": 4, "committed": 0, "price": {"currency": "EUR", "minor": 700}})"));
+}
+
+TEST_F(BookEditRoutesTest, BookThatIsOffSaleIsInNoResponseToShoppers) {
+  json::Object copy = record_of(admin("GET", "/dune"));
+  copy["id"] = "hidden-copy";
+  copy.insert({{"isbn13", "9780306406157"}, {"stock", 1}, {"staff_pick", true}, {"sales_rank", 1}});
+  copy["series"] = json::Object{{"name", "Sands"}, {"volume", "1"}};
+  ASSERT_EQ(admin("POST", "", copy).status, 201);
+  copy.erase("stock");
+  const auto shown_in = [&] {
+    std::vector<std::string> paths;
+    for (const char* path :
+         {"/v1/books", "/v1/books?sort=available&group=work&series=Sands", "/v1/books/hidden-copy",
+          "/v1/books/dune", "/v1/books?q=dune&mode=keyword", "/v1/books?q=dun&mode=keyword",
+          "/v1/books?q=9780306406157&mode=keyword", "/v1/books?q=sands+1&mode=keyword",
+          "/v1/highlights"}) {
+      const http::Response response = get(path);
+      if (response.status == 200 && response.body.find("hidden-copy") != std::string::npos)
+        paths.emplace_back(path);
+    }
+    return paths;
+  };
+  const std::vector<std::string> while_on_sale = shown_in();
+  EXPECT_EQ(while_on_sale.size(), 9u);
+
+  copy["status"] = "off_sale";
+  ASSERT_EQ(admin("PUT", "/hidden-copy", copy).status, 200);
+  EXPECT_THAT(shown_in(), testing::IsEmpty());
+  EXPECT_THAT(get("/v1/books?language=en").body, testing::HasSubstr(R"("total":1,)"));
+  EXPECT_EQ(listed("status=off_sale"), "hidden-copy ");
+  EXPECT_EQ(listed("status=on_sale"), "dune ");
+  copy.erase("status");
+  EXPECT_EQ(record_of(admin("PUT", "/hidden-copy", copy)).at("status"), "off_sale");
+
+  copy["status"] = "on_sale";
+  ASSERT_EQ(admin("PUT", "/hidden-copy", copy).status, 200);
+  EXPECT_EQ(shown_in(), while_on_sale);
 }
 
 TEST_F(BookEditRoutesTest, EditsAndUploadsAreProtectedUntilReleased) {

@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
+#include "catalogue/book_names.h"
 #include "catalogue/import/text_encoding.h"
 #include "catalogue/routes/book_json.h"
 #include "catalogue/routes/routes.h"
@@ -31,6 +32,8 @@ constexpr api::Route kListStock{
           "At least one, at most three, or no available copies."},
          {"condition", R"({"type": "string", "enum": ["new", "used"]})",
           "Only new or only used books."},
+         {"status", R"({"type": "string", "enum": ["on_sale", "off_sale"]})",
+          "`off_sale` includes the delisted books."},
          {"cover", R"({"type": "string", "enum": ["missing"]})", "Only books without an image."},
          {"sort", R"({"type": "string", "default": "title", "enum": ["title", "-title", "price",
                       "-price", "on_hand", "-on_hand", "available", "-available"]})",
@@ -49,20 +52,20 @@ absl::StatusOr<std::string> chosen_value(const api::Call& call, std::string_view
                                 "Must be one of " + absl::StrJoin(choices, ", ") + ".");
 }
 
-// $6: the query, $7 and $8: the ids and codes that it may be. A word of three or more characters
+// $7: the query, $8 and $9: the ids and codes that it may be. A word of three or more characters
 // also matches as a prefix. OFFSET 0 keeps the planner from searching in the order of the list.
 constexpr char kSearchedBooks[] = R"((
   SELECT * FROM catalogue.book
-  WHERE book_id = ANY($7::text[]) OR isbn13 = ANY($8::text[])
+  WHERE book_id = ANY($8::text[]) OR isbn13 = ANY($9::text[])
     OR (barcodes <> '{}' AND catalogue.barcode_keys(barcodes) &&
-        ARRAY(SELECT catalogue.barcode_key(unnest($8::text[]))))
+        ARRAY(SELECT catalogue.barcode_key(unnest($9::text[]))))
     OR search @@ (
       SELECT string_agg(quote_literal(word) || CASE WHEN length(word) < 3 THEN ':ABC' ELSE ':*ABC' END,
                         ' & ')::tsquery
-      FROM unnest(tsvector_to_array(catalogue.query_words($6))) AS word)
+      FROM unnest(tsvector_to_array(catalogue.query_words($7))) AS word)
   OFFSET 0))";
 
-// $1: limit, $2: offset, $3 to $5: the filters. They are parameters, so that there are few
+// $1: limit, $2: offset, $3 to $6: the filters. They are parameters, so that there are few
 // statements to prepare. Only the books of the page are read in full.
 std::string stock_list_sql(std::string_view sort, bool searched, bool filters_stock) {
   const std::string direction = sort.starts_with('-') ? " DESC" : "";
@@ -88,6 +91,7 @@ std::string stock_list_sql(std::string_view sort, bool searched, bool filters_st
                           WHEN 'low' THEN coalesce(s.available, 0) <= 3
                           WHEN 'sold_out' THEN coalesce(s.available, 0) = 0 ELSE true END
         AND CASE $4::text WHEN '' THEN true ELSE (b.condition = 'new') = ($4 = 'new') END
+        AND CASE $6::text WHEN '' THEN true ELSE (b.status = 'on_sale') = ($6 = 'on_sale') END
         AND CASE $5::text WHEN '' THEN true
             ELSE (SELECT name FROM catalogue.cover c WHERE c.book_id = b.book_id) IS NULL END)",
                       order, R"( LIMIT $1 OFFSET $2) page,
@@ -96,7 +100,9 @@ std::string stock_list_sql(std::string_view sort, bool searched, bool filters_st
 }
 
 json::Object stocked_book_json(const postgres::Row& row) {
-  return {{"book", book_json(catalogue::Store::read_book(row).book, std::nullopt)},
+  const catalogue::Book book = catalogue::Store::read_book(row).book;
+  return {{"book", book_json(book, std::nullopt)},
+          {"status", std::string(name_of(book.status))},
           {"on_hand", row.int64("on_hand")},
           {"committed", row.int64("committed")},
           {"available", row.int64("available")}};
@@ -112,6 +118,8 @@ absl::StatusOr<json::Object> list_stock(api::Call& call) {
                              chosen_value(call, "stock", {"available", "low", "sold_out"}));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto condition,
                              chosen_value(call, "condition", {"new", "used"}));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto status,
+                             chosen_value(call, "status", {"on_sale", "off_sale"}));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto cover, chosen_value(call, "cover", {"missing"}));
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto sort, chosen_value(call, "sort",
@@ -121,7 +129,7 @@ absl::StatusOr<json::Object> list_stock(api::Call& call) {
   if (catalogue::count_characters(query).value_or(SIZE_MAX) > kStockQueryLengthMax)
     return api::invalid_parameter("q", "invalid", "Must be at most 200 printable characters.");
 
-  std::vector<postgres::Param> params = {limit + 1, offset, stock, condition, cover};
+  std::vector<postgres::Param> params = {limit + 1, offset, stock, condition, cover, status};
   if (!query.empty()) {
     const catalogue::TradeNumbers numbers = catalogue::read_trade_numbers(query);
     params.insert(params.end(), {query, numbers.ids, numbers.codes});

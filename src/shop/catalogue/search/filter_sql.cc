@@ -65,6 +65,12 @@ std::vector<FilterClause> clauses_of(const Filters& filters) {
   return clauses;
 }
 
+std::string only_on_sale(std::string_view sql, std::string_view book_alias) {
+  const std::string conditions =
+      " AND " + std::string(book_alias) + ".status = 'on_sale' " + kFiltersPlaceholder;
+  return absl::StrReplaceAll(std::string(sql), {{kFiltersPlaceholder, conditions}});
+}
+
 }  // namespace
 
 // OFFSET 0 keeps the planner from reading the stock of the whole catalogue into a hash table.
@@ -88,7 +94,8 @@ FilteredStatement::FilteredStatement(const std::function<std::string(bool)>& sql
 
 FilteredStatement::FilteredStatement(std::string_view sql, std::string_view book_alias,
                                      int first_parameter)
-    : FilteredStatement([sql](bool) { return std::string(sql); }, book_alias, first_parameter) {}
+    : FilteredStatement([&](bool) { return only_on_sale(sql, book_alias); }, book_alias,
+                        first_parameter) {}
 
 postgres::Statement FilteredStatement::expand(const Filters& filters, bool custom_plan) const {
   std::string conditions;

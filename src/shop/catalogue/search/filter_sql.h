@@ -24,11 +24,12 @@ std::string available_sql(const std::string& book_alias);
 class FilteredStatement {
  public:
   // `sql` must contain the placeholder FILTERS (CHECKed), which is replaced by the " AND …"
-  // conditions. `book_alias` is the statement's alias for catalogue.book or its view
-  // catalogue.published_books. The filter values are the SQL parameters numbered from
-  // `first_parameter`. The placeholder AVAILABLE is replaced by available_sql().
+  // conditions, including that the book is on sale. `book_alias` is the statement's alias for
+  // catalogue.book or its view catalogue.published_books. The filter values are the SQL parameters
+  // numbered from `first_parameter`. The placeholder AVAILABLE is replaced by available_sql().
   FilteredStatement(std::string_view sql, std::string_view book_alias, int first_parameter);
-  // Like the constructor above, for SQL that depends on whether any filter is set.
+  // Like the constructor above, for SQL that depends on whether any filter is set. It adds no
+  // condition on the status.
   FilteredStatement(const std::function<std::string(bool filtered)>& sql,
                     std::string_view book_alias, int first_parameter);
 

@@ -143,6 +143,7 @@ const FilteredStatement& series_statement() {
       "FROM catalogue.book WHERE book_id = ANY($2::text[] || ARRAY("
       " SELECT found.book_id FROM unnest($1::tsquery[]) AS lookup, LATERAL ("
       "  SELECT b.book_id FROM catalogue.book b WHERE b.search @@ lookup FILTERS LIMIT $3) found)) "
+      " AND status = 'on_sale' "
       "ORDER BY condition <> 'new', array_position($2::text[], book_id), book_id",
       "b", 4);
   return statement;

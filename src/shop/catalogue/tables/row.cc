@@ -60,6 +60,12 @@ std::optional<RowProblem> read_status(Row& row) {
     const bool online = cell.column == Column::kOnline && row.conventions.sells_online;
     const bool hides = cell.column == Column::kHidden || cell.column == Column::kSold;
     if (cell.column != Column::kStatus && !hides && !online) continue;
+    row.result.replaced.insert(Field::kStatus);
+    // An export has all fields of a book that is not on sale, so that it restores that book too.
+    if (const auto exported = from_name<SaleStatus>(cell.text); exported && row.layout.literal) {
+      row.result.book.status = *exported;
+      continue;
+    }
     const std::string_view off_sale = cell.column == Column::kSold ? "sold" : "withdrawn";
     std::string_view status = row.layout.word("status", cell.text);
     if (const auto flag = row.layout.word("flag", cell.text); status.empty() && !flag.empty())
@@ -254,13 +260,19 @@ std::optional<RowProblem> read_id(Row& row) {
     row.result.by_isbn = true;
   }
   if (key.empty() && !book.barcodes.empty()) key = book.barcodes.front();
-  if (key.empty() && row.columns.has(Column::kId))
-    return RowProblem{"id", "is empty, and the row has no ISBN"};
-  if (key.empty() && book.title.empty())
-    return RowProblem{"isbn13", "is required because the file has no id column"};
-  if (key.empty() && row.columns.has(Column::kIsbn13))
-    row.warn("isbn13", "is empty, so the title and the authors identify the book");
-  book.id = id_from(key.empty() ? descriptive_key(book) : key);
+  const bool has_ids = row.columns.has(Column::kId);
+  if (key.empty() && book.title.empty()) {
+    return has_ids ? RowProblem{"id", "is empty, and the row has no ISBN and no title"}
+                   : RowProblem{"isbn13", "is required because the file has no id column"};
+  }
+  if (key.empty() && (has_ids || row.columns.has(Column::kIsbn13)))
+    row.warn(
+        has_ids ? "id" : "isbn13",
+        "is empty, so the title and other cells identify the book; changing them adds another");
+  // Stored ids from tables without an id column lack the last two parts, and must not change.
+  if (key.empty())
+    key = descriptive_key(book) + (has_ids ? "/" + book.volume + "/" + book.condition_note : "");
+  book.id = id_from(key);
   return std::nullopt;
 }
 

@@ -300,7 +300,8 @@ void mark_replaced(Row& row) {
   for (const TableColumn& column : row.columns.list) {
     const std::string name = column_name(column.meaning.column);
     const auto field = from_name<Field>(name);
-    const bool required = field == Field::kTitle || field == Field::kPrice;
+    const bool required =
+        field == Field::kTitle || field == Field::kPrice || field == Field::kStatus;
     if (field && !required && std::ranges::count(row.warnings, name, &RowProblem::field) == 0)
       row.result.replaced.insert(*field);
   }

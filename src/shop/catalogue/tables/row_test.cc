@@ -19,7 +19,7 @@ TEST(TableRow, ValidRowYieldsEveryField) {
   EXPECT_EQ(export_record(row_of(record).book, row_of(record).stock, row_of(record).cover_url),
             "a,9780261103573,\"Salt & Ash (Tides, #2)\",,Ada Reed,Tom Hale (translator),Quay,"
             "paperback,Tides,2,Sool,1954,2020-01-31,en,\"Sea; History; War\",\"One\n\nTwo\",12.50,"
-            "EUR,7,,very_good,,,https://c.example/1.jpg,,,,,,,,7\r\n");
+            "EUR,7,,very_good,,,https://c.example/1.jpg,,,,,,,on_sale,,7\r\n");
 }
 
 TEST(TableRow, EmptyCellsAndPlaceholdersStateNothing) {

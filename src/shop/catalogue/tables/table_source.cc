@@ -451,6 +451,7 @@ std::vector<std::pair<std::string_view, std::string>> exported_columns(const Boo
       {"sales_rank", exported_number(book.sales_rank)},
       {"staff_pick", book.staff_pick ? "yes" : ""},
       {"embargo_date", book.embargo_date},
+      {"status", std::string(name_of(book.status))},
       {"protected_fields", exported_list(book.protected_fields)},
       {"exported_stock", exported_number(stock)},
   };

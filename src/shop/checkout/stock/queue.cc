@@ -15,10 +15,10 @@ constexpr base::DurationMs kStockPollIntervalMs = 25;
 constexpr base::DurationMs kStockReadTimeoutMs = 500;
 
 // One statement, so that a copy is either still available or held by a settled order. The rows of
-// orders have no number. A book that has left the catalogue has no copies.
+// orders have no number. A book that is not on sale has no copies.
 constexpr postgres::Statement kReadStockAndSettledOrders{R"(
   SELECT id, coalesce((SELECT free FROM inventory.published_stock WHERE book_id = id
-    AND (SELECT true FROM catalogue.book WHERE book_id = id)), 0) AS available
+    AND (SELECT status = 'on_sale' FROM catalogue.book WHERE book_id = id)), 0) AS available
   FROM unnest($1::text[]) id
   UNION ALL
   SELECT id, NULL FROM unnest($2::text[]) id

@@ -76,9 +76,10 @@ constexpr postgres::JoinedStatement kBestSoldBooks{kNewestSales, R"(,
   SELECT list, best.* FROM lists, LATERAL (
     SELECT book_id, title, copies, available
     FROM (SELECT * FROM ranked ORDER BY copies DESC, book_id) r,
-      LATERAL (SELECT title, condition FROM catalogue.book WHERE book_id = r.book_id OFFSET 0) b,
+      LATERAL (SELECT title, condition, status FROM catalogue.book
+               WHERE book_id = r.book_id OFFSET 0) b,
       LATERAL (SELECT available FROM inventory.published_counts WHERE book_id = r.book_id OFFSET 0) s
-    WHERE list = 'bestsellers' OR (condition = 'new' AND available <= 3)
+    WHERE list = 'bestsellers' OR (condition = 'new' AND status = 'on_sale' AND available <= 3)
     ORDER BY copies DESC, book_id LIMIT 8) best
   ORDER BY copies DESC, book_id)"};
 

@@ -7,11 +7,12 @@ import { accessible } from './shopper.js';
 const admin = (page, method, path, data) =>
   page.request.fetch(`/admin/v1/books${path}`, { method, data, headers: { Authorization: `Bearer ${TOKEN()}` } });
 const stored = async (page, id) => {
-  const { revision, ...book } = await (await admin(page, 'GET', `/${id}`)).json();
+  const { revision, status, ...book } = await (await admin(page, 'GET', `/${id}`)).json();
   return book;
 };
 const field = (page, label) => page.locator('.book-form').getByLabel(label, { exact: true });
 const button = (page, name) => page.getByRole('button', { name, exact: true });
+const unfold = (page) => page.getByText(/^More fields/).click();
 const PRICE = { currency: 'EUR', minor: 700 };
 
 // Runs `work` on the catalogue page, and then deletes the books whose ids it has added to the list.
@@ -63,6 +64,15 @@ test('a book is added with every field, and every optional field can be cleared'
       'Not for sale before': '2020-05-04',
     };
     await button(page, 'Add a book').click();
+    assert.deepEqual(await page.locator('.book-form label:visible').allInnerTexts(), [
+      'ISBN',
+      'Title',
+      'Authors',
+      'Price in EUR',
+      'Condition',
+      'Current stock count',
+    ]);
+    await unfold(page);
     await page.getByRole('button', { name: /^Add a translator/ }).click();
     for (const [label, text] of Object.entries({
       ...optional,
@@ -121,6 +131,7 @@ test('a book is added with every field, and every optional field can be cleared'
     });
 
     await button(page, 'Change Tides (used, good)').click();
+    await unfold(page);
     for (const label of Object.keys(optional)) await field(page, label).clear();
     for (const [label, value] of Object.entries({
       Condition: 'new',
@@ -149,6 +160,7 @@ test('a typed field is protected from feeds until it is released', (t) =>
     ids.push('editor-release');
     await admin(page, 'POST', '', { id: 'editor-release', title: 'Tapir Trails', price: PRICE });
     await open(page, 'editor-release');
+    await unfold(page);
     await field(page, 'Release price').check();
     await button(page, 'Save').click();
     await page
@@ -172,6 +184,11 @@ test('an invalid field or a concurrent change saves nothing and keeps the input'
       await field(page, label).and(page.locator('[aria-invalid=true]:focus')).waitFor();
       await field(page, label).fill(good);
     }
+    await unfold(page);
+    await field(page, 'Pages').fill('many');
+    await unfold(page);
+    await button(page, 'Save').click();
+    await field(page, 'Pages').and(page.locator('[aria-invalid=true]:focus')).clear();
     await checkLayout(page, 'book-editor');
     await admin(page, 'PUT', '/editor-conflict', { title: 'Okapi Trails', price: PRICE });
     await button(page, 'Save').click();
@@ -231,6 +248,7 @@ test('unsaved input is discarded only after a confirmation', (t) =>
     await page.getByLabel('Find a book').fill('quokka');
     await page.keyboard.press('Enter');
     await button(page, 'Change Quokka editor-first').click();
+    await unfold(page);
     await field(page, 'Subtitle').fill('Draft');
     const other = button(page, 'Change Quokka editor-second');
     const confirming = (control, choice) =>

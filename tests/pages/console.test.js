@@ -118,7 +118,7 @@ test('the time slider shows the cluster at a past time', async (t) => {
   await leaderName.getByText('executor-2').waitFor();
 });
 
-test('the book editor changes price and stock, excludes a book from suggestions and takes it off sale', async (t) => {
+test('the book editor changes price and stock, and excludes, hides, puts back and deletes a book', async (t) => {
   const page = await signIn(t);
   await page.evaluate(() =>
     fetch('/admin/v1/catalogue/import?recount=true', {
@@ -149,6 +149,20 @@ test('the book editor changes price and stock, excludes a book from suggestions 
   await page.getByRole('button', { name: 'Take off sale' }).click();
   await page.getByRole('button', { name: 'Take it off sale' }).click();
   await page.getByText('Quagga Husbandry is off sale.').waitFor();
+  const shopStatus = async () => (await page.request.get('/v1/books/one-of-a-kind')).status();
+  assert.equal(await shopStatus(), 404);
+  await page.getByLabel('Status').selectOption('Off sale');
+  await page.getByRole('cell', { name: 'Off sale' }).waitFor();
+  await page.getByRole('button', { name: 'Change Quagga Husbandry' }).click();
+  await page.getByRole('button', { name: 'Put back on sale' }).click();
+  await page.getByText('No book matches.').waitFor();
+  assert.equal(await shopStatus(), 200);
+  await page.getByLabel('Status').selectOption('Any');
+  await page.getByRole('button', { name: 'Change Quagga Husbandry' }).click();
+  await page.getByRole('button', { name: 'Delete', exact: true }).click();
+  await page.getByRole('button', { name: 'Delete it' }).click();
+  await page.getByText('Quagga Husbandry is deleted.').waitFor();
+  await page.getByText('No book matches.').waitFor();
 });
 
 // ISO 4217 gives HUF two decimals, while Chromium's Intl defaults to none.
@@ -312,7 +326,7 @@ test('the replicated log shows an uncommitted entry and the last known logs of u
 });
 
 test('the timeline is navigable by keyboard along hosts and messages', async (t) => {
-  const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}`);
+  const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}#timeline`);
   await page.getByText('1 event of fraud is missing.').waitFor();
   const selected = page.getByLabel('Selected event').getByRole('heading');
   await page.getByRole('listbox').press('Home');
@@ -327,14 +341,14 @@ test('the timeline is navigable by keyboard along hosts and messages', async (t)
 });
 
 test('the timeline explains its hosts and marks a failed call', async (t) => {
-  const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}`);
+  const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}#timeline`);
   await page.getByText('What the columns stand for').click();
   await page.getByText('scores the fraud risk').waitFor();
   await page.locator('.event.failed').waitFor();
 });
 
 test('a selected event shows its service’s log and its counterpart in the previous attempt', async (t) => {
-  const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}`);
+  const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}#timeline`);
   const details = page.getByLabel('Selected event');
   await page.getByText('Attempt 2 as a table').click();
   await page.getByRole('button', { name: 'Init failed' }).click();
@@ -356,7 +370,7 @@ for (const hosts of [10, 16]) {
     await page.route('**/timeline', (route) =>
       route.fulfill({ json: { order_id: TIMELINE_ID, checked_attempt: 2, cleaned_up: true, missing: [], events } }),
     );
-    await page.goto(`/console/orders/${TIMELINE_ID}`);
+    await page.goto(`/console/orders/${TIMELINE_ID}#timeline`);
     await page.getByRole('listbox', { name: 'Events of attempt 2' }).waitFor();
     await checkLayout(page, `timeline-${hosts}`);
     await page.getByText('Compare the last two').click();
@@ -500,7 +514,7 @@ const VIEWS = {
   'fault injection': ['/console/faults', 'leader failure', '.processes', FAULT_STATE],
   'fault injection disabled': ['/console/faults', 'healthy', '.notice'],
   'audit log': ['/console/audit-log', 'healthy', 'tbody tr'],
-  'order timeline': [`/console/orders/${TIMELINE_ID}`, 'healthy', '.event'],
+  'order timeline': [`/console/orders/${TIMELINE_ID}#timeline`, 'healthy', '.event'],
 };
 const { PICTURES } = process.env;
 

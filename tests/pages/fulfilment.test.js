@@ -73,7 +73,7 @@ test('paid orders are listed express first, printed, and shipped in full or in p
   assert.match(
     await second.innerText(),
     new RegExp(
-      `Express.*2 ×\\s+Okapi Atlas \\(used, good\\)\\s+ISBN ${ISBN}.*Ada Reader.*10117 Berlin\\s+Germany`,
+      `Express.*2 ×\\s+Okapi Atlas\\s+ISBN ${ISBN} · Used, good\\s+Item ${ATLAS}.*Ada Reader.*10117 Berlin\\s+Germany`,
       's',
     ),
   );
@@ -357,7 +357,7 @@ test('a lost parcel is voided, its recipient is corrected, and the missing copy 
   assert.ok(await errorOf(field(page, 'Postal code')));
   await checkLayout(page, 'recipient');
   await enter('Postal code', '10999');
-  await page.getByText(/Ships to .*10999/).waitFor();
+  await page.locator('dt:text-is("Ships to") + dd', { hasText: '10999' }).waitFor();
   await button(page, 'Change e-mail address').click();
   await enter('E-mail address', 'ada?bcc=eve@example.org');
   assert.equal(

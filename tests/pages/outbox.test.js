@@ -23,9 +23,9 @@ test('a kept e-mail is shown as text, and its link opens the shop in another tab
   await checkLayout(page, 'messages');
   const [shop] = await Promise.all([
     page.context().waitForEvent('page'),
-    message.locator('pre a[href$="/orders"]').click(),
+    message.locator(`pre a[href$="/orders/${id}"]`).click(),
   ]);
-  await shop.waitForURL('**/orders');
+  await shop.waitForURL(`**/orders/${id}`);
   await message.getByRole('link', { name: 'Open the order' }).click();
   await page.getByRole('region', { name: 'Messages' }).getByText('Order confirmation').waitFor();
 });

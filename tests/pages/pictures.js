@@ -28,7 +28,7 @@ test('order timeline', async (t) => {
   await buy(page).click();
   await hasHeading(page, 'Paid, and ready to go out.');
   const consolePage = await signIn(t, { viewport: { ...SCREEN, height: 1000 } });
-  await consolePage.goto(`/console${new URL(page.url()).pathname}`);
+  await consolePage.goto(`/console${new URL(page.url()).pathname}#timeline`);
   await consolePage.getByRole('listbox').press('Home');
   for (let i = 0; i < 6; i++) await consolePage.getByRole('listbox').press('ArrowDown');
   await consolePage

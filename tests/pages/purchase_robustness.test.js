@@ -130,7 +130,7 @@ test('a 403 from a proxy does not drop a book', async (t) => {
   await checkOut(page);
   await page.getByText('We cannot reach the shop right now.').waitFor();
   assert.equal(await buy(page).getAttribute('aria-disabled'), 'true');
-  assert.match(await page.locator('.summary').innerText(), /Alder\s+€8\.00\s+Birch\s+€8\.00/);
+  assert.match(await page.locator('.summary').innerText(), /Alder\s+Ines Varga\s+€8\.00\s+Birch\s+Ines Varga\s+€8\.00/);
 });
 
 test('a change from another tab is announced at the checkout', async (t) => {

@@ -158,9 +158,10 @@ test('an order that awaits its payment is listed, and shows its deadline, price 
     'Included tax, DE 7% of €30.79\t€2.16',
   ]);
   await page.getByRole('heading', { name: /^Attempt 2: awaiting payment/ }).waitFor();
+  await summary.getByText('Payment provider').click();
   assert.match(
     await summary.innerText(),
-    /Awaiting payment.*rejected on 19 Dec, 03:21.*Payment provider: Stripe, pi_123/s,
+    /Awaiting payment.*rejected on 19 Dec, 03:21.*Payment provider: Stripe.*Payment id: pi_123/s,
   );
   assert.deepEqual(await accessible(page), []);
 });

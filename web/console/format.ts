@@ -39,6 +39,17 @@ export function duration(ms: number): string {
   return `${Math.floor(ms / 86_400_000)} days`;
 }
 
+export const BINDINGS: Record<Schema<'Binding'> | '', string> = {
+  '': 'Unknown',
+  hardcover: 'Hardcover',
+  paperback: 'Paperback',
+  board_book: 'Board book',
+  spiral: 'Spiral-bound',
+  leather: 'Leather-bound',
+  audio: 'Audiobook',
+  other: 'Other',
+};
+
 export const CONDITIONS: Record<Schema<'Condition'>, string> = {
   new: 'New',
   like_new: 'Used, like new',
@@ -52,5 +63,9 @@ export const CONDITIONS: Record<Schema<'Condition'>, string> = {
 // Returns " (used, good)" for a used copy and '' for a new book, to follow its title.
 export const conditionSuffix = (condition: Schema<'Condition'> = 'new') =>
   condition === 'new' ? '' : ` (${CONDITIONS[condition].toLowerCase()})`;
+
+const countries = new Intl.DisplayNames('en', { type: 'region' });
+// A damaged order may have any text as its country.
+export const countryName = (code: string) => (/^[A-Z]{2}$/.test(code) && countries.of(code)) || code;
 
 export const percent = (basisPoints: number) => `${Math.round(basisPoints * 10) / 1000}%`;

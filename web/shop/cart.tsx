@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { noteOf, titleOf, total, useLines } from './cart_lines';
 import { cart, isPersistent, type Line as CartLine } from './storage';
-import { Cover, Title, bookUrl, money, formatSum, offerText } from './components';
+import { Cover, OfferDescription, Title, bookUrl, money, formatSum } from './components';
 import { isEnter, withAsciiDigits } from './digits';
 import { rich, t } from './messages';
 import { PriceNote } from './shop_info';
@@ -78,7 +78,6 @@ function Line({ line, onRemove, focus }: Omit<QuantityProps, 'setInvalid'>) {
   const { book, quantity, most } = line;
   const [invalid, setInvalid] = useState(false);
   const note = [invalid && t('cart.invalid_quantity', { most }), noteOf(line)].filter(Boolean).join(' ');
-  const offer = book && offerText(book);
   return (
     <li className="line">
       {book ? <Cover {...book} /> : <span />}
@@ -92,17 +91,7 @@ function Line({ line, onRemove, focus }: Omit<QuantityProps, 'setInvalid'>) {
             <Title title={titleOf(line)} />
           )}
         </h2>
-        {book && (
-          <p className="soft small">
-            <bdi translate="no">{book.authors.join(', ')}</bdi>
-          </p>
-        )}
-        {offer && <p className="small">{offer}</p>}
-        {book?.condition_note && (
-          <p className="soft small">
-            <bdi>{book.condition_note}</bdi>
-          </p>
-        )}
+        {book && <OfferDescription offer={book} />}
         <div aria-live="polite">{note && <p className="state wait small">{note}</p>}</div>
       </div>
       {most > 0 ? <Quantity {...{ line, focus, onRemove, setInvalid }} /> : <span />}

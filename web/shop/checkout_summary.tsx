@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react';
 import type { Line } from './storage';
 import { noteOf, titleOf } from './cart_lines';
-import { Covers, Title, money, offerText } from './components';
+import { Covers, OfferDescription, Title, money } from './components';
 import { rich, t } from './messages';
 
 const LineTitle = ({ line }: { line: Line }) => <Title title={titleOf(line)} language={line.book?.language} />;
@@ -20,13 +20,12 @@ function SummaryLine({ line }: { line: Line }) {
         <p className="number">{t('checkout.not_included')}</p>
       </li>
     );
-  const offer = book && [offerText(book), book.condition_note].filter(Boolean).join(' · ');
   return (
     <li>
       <p>
         <LineTitle line={line} />
         {quantity > 1 && <span className="soft"> × {quantity}</span>}
-        {offer && <span className="used-copy small soft"> {offer}</span>}
+        {book && <OfferDescription offer={book} />}
       </p>
       <p className="number">{book && money({ ...book.price, minor: book.price.minor * quantity })}</p>
     </li>

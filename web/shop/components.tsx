@@ -2,7 +2,8 @@
 import { memo, type ReactNode } from 'react';
 import { cachedBook, type Book } from './api';
 import { Cover as BookCover, type CoverProps } from '../shared/cover';
-import { hasMessage, t } from './messages';
+import { hasMessage, language, t } from './messages';
+import { describeOffer, type Offer, type OfferWords } from '../shared/offer';
 import { LOCALE } from '../shared/locale';
 import { TIME_ZONE } from '../shared/time_zone';
 import { money, type Money } from '../shared/money';
@@ -60,8 +61,8 @@ export function formatCalendarDate(date: string): string {
 // ---- Books ----
 
 // Marks a title with its language and isolates its text direction from the surrounding layout.
-export const Title = ({ title, language }: { title: string; language?: string }) => (
-  <bdi lang={language === 'und' ? undefined : language}>{title}</bdi>
+export const Title = ({ title, language: code }: { title: string; language?: string }) => (
+  <bdi lang={code === 'und' ? undefined : code}>{title}</bdi>
 );
 
 // Returns the name of a value of one of the API's enumerations, or '' if the page does not know it.
@@ -74,13 +75,32 @@ export function valueName(enumeration: 'binding' | 'condition' | 'supplier_avail
 export const conditionText = (condition = 'new') =>
   condition === 'new' ? '' : valueName('condition', condition) || t('condition.used');
 
-// Returns what distinguishes the offers of one title: "Paperback · Used, good". May be empty.
-export const offerText = ({ binding, condition }: { binding?: string; condition?: string }) =>
-  [binding === 'other' ? '' : valueName('binding', binding), conditionText(condition)].filter(Boolean).join(' · ');
+// The reader's own language needs no mention.
+const foreignLanguageName = (code = 'und') => (code === 'und' || code === language ? '' : languageName(code));
 
-// The condition of a used copy, below its title in a summary of an order.
-export const UsedCopy = ({ condition }: { condition?: string }) =>
-  conditionText(condition) ? <span className="used-copy small soft"> {conditionText(condition)}</span> : null;
+export const OFFER_WORDS: OfferWords = {
+  binding: (name) => valueName('binding', name),
+  condition: conditionText,
+  language: foreignLanguageName,
+  edition: (statement) => `${t('book.edition')}: ${statement}`,
+  volume: (series, volume) => t('book.series_volume', { series, volume }),
+};
+
+// Returns the short form of a description, for tiles and lists: "Paperback · Polish · Used, good". May be empty.
+export const offerText = ({ binding, language: code, condition }: Offer) =>
+  describeOffer({ binding, language: code, condition }, OFFER_WORDS).join(' · ');
+
+// The whole description, below the title in the cart and in an order.
+export const OfferDescription = ({ offer }: { offer: Offer }) => (
+  <span className="offer-description small soft">
+    {describeOffer(offer, OFFER_WORDS).map((part, i) => [
+      i > 0 ? ' · ' : ' ',
+      <bdi key={i} translate={part === offer.authors?.join(', ') ? 'no' : undefined}>
+        {part}
+      </bdi>,
+    ])}
+  </span>
+);
 
 type Availability = Pick<Book, 'available' | 'condition' | 'on_sale_date' | 'supplier_availability'>;
 

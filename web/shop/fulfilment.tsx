@@ -1,7 +1,8 @@
 // What has happened to an order since its payment: shipments, refunds, the withdrawal and the receipt.
 import { useEffect, useRef, useState } from 'react';
 import { isPermanent, type OwnOrder } from './api';
-import { Title, formatDate, money } from './components';
+import { OfferDescription, Title, formatDate, money } from './components';
+import { offerOfLine } from '../shared/offer';
 import { language, t } from './messages';
 import { linkToken, orderRequest } from './order_link';
 import { SendForm } from './send_form';
@@ -68,13 +69,15 @@ export function Fulfilment({ order: { id, version, lines } }: { order: OwnOrder 
             ) : (
               tracking_number
             )}
-            <p className="small soft">
-              {shipped.map(({ book_id, quantity }, i) => [
-                i > 0 && ', ',
-                `${quantity} × `,
-                <Title key={i} title={lines.find((line) => line.book_id === book_id)!.title} />,
-              ])}
-            </p>
+            {shipped.map(({ book_id, quantity }) => {
+              const line = lines.find((each) => each.book_id === book_id)!;
+              return (
+                <p key={book_id} className="small soft">
+                  {quantity} × <Title title={line.title} />
+                  <OfferDescription offer={offerOfLine(line)} />
+                </p>
+              );
+            })}
           </li>
         ))}
         {details?.withdrawal && (

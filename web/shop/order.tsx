@@ -5,13 +5,14 @@ import { Fulfilment } from './fulfilment';
 import { linkToken } from './order_link';
 import { isTerminal, useOrder } from './order_updates';
 import { isFailedOrRejected, cart, findReorder, isPersistent, settleOrder, useStore, type Recipient } from './storage';
-import { Covers, Title, UsedCopy, money } from './components';
+import { Covers, OfferDescription, Title, money } from './components';
 import { rich, t } from './messages';
 import { Challenge } from './payment/challenge';
 import { RecipientFacts } from './recipient';
 import { OrderSuggestions } from './suggestions';
 import { Totals, daysText } from './totals';
 import { Link, navigate, useTitle } from '../shared/router';
+import { offerOfLine } from '../shared/offer';
 import { orderNumber } from '../shared/order_number';
 import { useShop } from './shop_info';
 import { useOrderCovers } from './order_covers';
@@ -27,12 +28,12 @@ function Books({ order }: { order: OwnOrder }) {
       {covers && <Covers books={covers} />}
       <div className="summary">
         <ul>
-          {order.lines.map(({ book_id, title, quantity, total, condition }) => (
+          {order.lines.map(({ book_id, title, quantity, total, ...line }) => (
             <li key={book_id}>
               <p>
                 <Title title={title} />
                 {quantity > 1 && <span className="soft"> × {quantity}</span>}
-                <UsedCopy condition={condition} />
+                <OfferDescription offer={offerOfLine(line)} />
               </p>
               <p className="number">{money(total)}</p>
             </li>

@@ -4,10 +4,11 @@ import { isPermanent, apiRequest, stageOf, type Order } from './api';
 import { adoptLink, linkExpired, linkToken, orderRequest } from './order_link';
 import { SendForm } from './send_form';
 import { store, useStore } from './storage';
-import { Covers, Title, conditionText, formatDate, money } from './components';
+import { Covers, Title, offerText, formatDate, money } from './components';
 import { t } from './messages';
 import { Link, useRoute, useTitle } from '../shared/router';
 import type { Schema } from '../shared/schema';
+import { offerOfLine } from '../shared/offer';
 import { orderNumber } from '../shared/order_number';
 import { useShop } from './shop_info';
 import { useOrderCovers } from './order_covers';
@@ -82,10 +83,10 @@ function Entry({ order }: { order: ListedOrder }) {
         </p>
         {'damaged' in order && <p>{t('orders.damaged')}</p>}
         <p className="small">
-          {lines.map(({ title, condition }, i) => [
+          {lines.map(({ title, ...line }, i) => [
             i > 0 && ', ',
             <Title key={i} title={title} />,
-            conditionText(condition) && ` (${conditionText(condition)})`,
+            offerText(offerOfLine(line)) && ` (${offerText(offerOfLine(line))})`,
           ])}
         </p>
       </div>

@@ -56,11 +56,12 @@ constexpr postgres::JoinedStatement kOtherOffers{
     "  ORDER BY coalesce(s.free, 0) <= 0, b.price_minor) > $3::bigint / 2, "
     " b.price_minor, b.book_id COLLATE \"C\" LIMIT $3"};
 
-constexpr postgres::Statement kPrices{
-    "SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, b.binding, s.free, "
-    "CASE WHEN b.on_sale_date > (SELECT catalogue.today()) THEN b.on_sale_date END AS on_sale_date "
-    "FROM catalogue.book b "
-    "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = ANY($1::text[])"};
+constexpr postgres::Statement kPrices{R"(
+  SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, b.subtitle, b.authors, b.series,
+    b.volume, b.publisher, b.edition, b.binding, b.language, b.isbn13, b.condition_note, s.free,
+    CASE WHEN b.on_sale_date > (SELECT catalogue.today()) THEN b.on_sale_date END AS on_sale_date
+  FROM catalogue.book b LEFT JOIN inventory.published_stock s USING (book_id)
+  WHERE b.book_id = ANY($1::text[]) AND b.status = 'on_sale')"};
 
 // Serializes catalogue writers. The lock key is "book" in ASCII.
 constexpr postgres::Statement kTakeImportLock{"SELECT pg_advisory_xact_lock(1651470187)"};
@@ -312,12 +313,21 @@ absl::StatusOr<std::map<std::string, Price>> Store::read_prices(const postgres::
   std::map<std::string, Price> prices;
   BOOKSTORE_RETURN_IF_ERROR(postgres::read_each(rows, [&](const postgres::Row& row) {
     prices[row.text("book_id")] = {
-        row.text("title"),
-        {row.text("currency"), row.int64("price_minor")},
-        row.maybe_int64("free"),
-        read_condition(row),
-        from_name<Binding>(row.text("binding")).value_or(Binding::kOther),
-        row.maybe_text("on_sale_date").value_or("")};
+        {.isbn13 = row.maybe_text("isbn13"),
+         .title = row.text("title"),
+         .authors = row.texts("authors"),
+         .language = row.text("language"),
+         .price = {row.text("currency"), row.int64("price_minor")},
+         .subtitle = row.text("subtitle"),
+         .publisher = row.text("publisher"),
+         .binding = from_name<Binding>(row.text("binding")).value_or(Binding::kOther),
+         .series = row.text("series"),
+         .volume = row.text("volume"),
+         .condition = read_condition(row),
+         .condition_note = row.text("condition_note"),
+         .edition = row.text("edition"),
+         .on_sale_date = row.maybe_text("on_sale_date").value_or("")},
+        row.maybe_int64("free")};
   }));
   return prices;
 }

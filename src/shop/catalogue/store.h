@@ -64,7 +64,7 @@ class Store {
   static ListedBook read_book(const postgres::Row& row);
   // Adds a price lookup to `batch` and returns the index of its result.
   static size_t add_prices(postgres::Batch& batch, const std::vector<std::string>& book_ids);
-  // Parses the result of add_prices() into a map by book id. Unknown books are absent.
+  // Parses the result of add_prices() into a map by book id. It has only books that are on sale.
   static absl::StatusOr<std::map<std::string, Price>> read_prices(const postgres::Result& rows);
 
   // Returns the books that have one of `book_ids` or `isbns`, sorted by id. Takes the import lock,

@@ -219,8 +219,8 @@ TEST_F(CatalogueStore, PriceLookupOmitsUnknownBooks) {
   ASSERT_OK(results);
   const auto prices = Store::read_prices((*results)[at]).value();
   ASSERT_EQ(prices.size(), 2u);
-  EXPECT_EQ(prices.at("a").title, "A");
-  EXPECT_EQ(prices.at("b").price, (money::Money{"EUR", 1000}));
+  EXPECT_EQ(prices.at("a").book.title, "A");
+  EXPECT_EQ(prices.at("b").book.price, (money::Money{"EUR", 1000}));
 }
 
 TEST_F(CatalogueStore, UpsertNotifiesListenersOnlyOnChange) {

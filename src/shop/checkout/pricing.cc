@@ -29,8 +29,9 @@ std::optional<FieldError> add_item(const Item& item, size_t position,
   auto line = std::find_if(priced.lines.begin(), priced.lines.end(),
                            [&](const orders::Line& each) { return each.book_id == item.book_id; });
   if (line == priced.lines.end()) {
+    const CataloguePrice& book = entry->second;
     priced.lines.push_back(
-        {item.book_id, entry->second.title, 0, entry->second.price.minor, entry->second.condition});
+        {item.book_id, book.title, 0, book.price.minor, book.condition, {}, book.offer});
     line = std::prev(priced.lines.end());
   }
   if (item.quantity > kQuantityMax - line->quantity) {
@@ -115,9 +116,8 @@ PricingError error_of_refusal(selling::Refusal refusal, const CartRequest& reque
 }
 
 // Adds the parts, the total and the terms to `priced`, which has its lines and currency.
-std::optional<PricingError> apply_rules(const CartRequest& request,
-                                        const std::map<std::string, CataloguePrice>& prices,
-                                        const PricingRules& rules, PricedOrder& priced) {
+std::optional<PricingError> apply_rules(const CartRequest& request, const PricingRules& rules,
+                                        PricedOrder& priced) {
   selling::Cart cart{
       .currency = priced.total.currency,
       .destination = {request.country, request.region,
@@ -126,8 +126,8 @@ std::optional<PricingError> apply_rules(const CartRequest& request,
   if (!request.voucher.empty())
     cart.voucher = rules.voucher.value_or(selling::Voucher{.disabled = true});
   for (const orders::Line& line : priced.lines) {
-    cart.lines.push_back({line.book_id, prices.at(line.book_id).binding, line.unit_price_minor,
-                          line.quantity, /*used=*/line.condition != "new"});
+    cart.lines.push_back({line.book_id, line.offer.binding, line.unit_price_minor, line.quantity,
+                          /*used=*/line.condition != "new"});
   }
   auto result = selling::price_cart(rules.settings, rules.provider, cart, rules.now_ms);
   if (const auto* refusal = std::get_if<selling::Refusal>(&result))
@@ -182,7 +182,7 @@ std::variant<PricedOrder, PricingError> price(const CartRequest& request,
   if (auto shortages = stock_errors(request, prices, priced.lines); !shortages.empty()) {
     return PricingError{"out_of_stock", std::move(shortages)};
   }
-  if (auto error = apply_rules(request, prices, rules, priced)) return *std::move(error);
+  if (auto error = apply_rules(request, rules, priced)) return *std::move(error);
   if (request.expected_total.has_value() && *request.expected_total != priced.total) {
     return PricingError{"total_mismatch",
                         {{"/expected_total", "total_mismatch",

@@ -21,7 +21,7 @@ struct CataloguePrice {
   // Empty if inventory has no record of the book.
   std::optional<int64_t> available;
   std::string condition = "new";  // See orders::Line.
-  std::string binding = {};       // See selling::CartLine.
+  orders::Offer offer = {};
   std::string on_sale_date = {};  // See catalogue::Book.
 };
 

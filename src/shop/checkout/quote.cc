@@ -9,16 +9,27 @@
 namespace bookstore::checkout {
 namespace {
 
+orders::Offer offer_of(const catalogue::Book& book) {
+  return {.subtitle = book.subtitle,
+          .authors = book.authors,
+          .series = book.series,
+          .volume = book.volume,
+          .publisher = book.publisher,
+          .edition = book.edition,
+          .binding = std::string(catalogue::name_of(book.binding)),
+          .language = book.language,
+          .isbn13 = book.isbn13.value_or(""),
+          .condition_note = book.condition_note};
+}
+
 std::map<std::string, CataloguePrice> to_catalogue_prices(
-    std::map<std::string, catalogue::Price> prices) {
+    const std::map<std::string, catalogue::Price>& prices) {
   std::map<std::string, CataloguePrice> converted;
-  for (auto& [book_id, listed] : prices) {
-    converted[book_id] = {std::move(listed.title),
-                          std::move(listed.price),
-                          listed.available,
-                          std::string(catalogue::name_of(listed.condition)),
-                          std::string(catalogue::name_of(listed.binding)),
-                          std::move(listed.on_sale_date)};
+  for (const auto& [book_id, listed] : prices) {
+    const catalogue::Book& book = listed.book;
+    converted[book_id] = {book.title,       book.price,
+                          listed.available, std::string(catalogue::name_of(book.condition)),
+                          offer_of(book),   book.on_sale_date};
   }
   return converted;
 }

@@ -12,7 +12,7 @@ bookstore_library(NAME documents_core
   HDRS example.h documents.h templates.h variables.h
   SRCS example.cc documents.cc templates.cc variables.cc
        "${CMAKE_CURRENT_BINARY_DIR}/default_files.cc"
-  DEPS base checkout_core fulfilment_core i18n json money orders_core selling_core
+  DEPS base checkout_core fulfilment_core i18n json markup money orders_core selling_core
   EXTERNAL absl mustache)
 
 bookstore_library(NAME documents

@@ -7,6 +7,7 @@
 #include "checkout/api/cart_json.h"
 #include "documents/variables.h"
 #include "fulfilment/record.h"
+#include "orders/line_json.h"
 
 namespace bookstore::documents {
 namespace {
@@ -144,18 +145,15 @@ std::string start_page(const Variables& variables, std::string_view title_key, P
   return variables.render("page.html", variables.page(title_key, skipped, packing.records.empty()));
 }
 
-json::Array packing_lines_json(const orders::Order& order, const fulfilment::Balance& balance,
-                               const Isbns& isbns) {
+json::Array packing_lines_json(const orders::Order& order, const fulfilment::Balance& balance) {
   json::Array lines;
   for (size_t i = 0; i < order.lines.size(); ++i) {
     const orders::Line& line = order.lines[i];
     if (balance.lines[i].to_ship == 0) continue;
-    json::Object object{{"book_id", line.book_id},
-                        {"title", line.title},
-                        {"condition", line.condition},
-                        {"to_ship", balance.lines[i].to_ship}};
-    if (const auto isbn = isbns.find(line.book_id); isbn != isbns.end())
-      object["isbn13"] = isbn->second;
+    json::Object object = orders::ordered_book_json(line);
+    object["condition"] = line.condition;
+    object["to_ship"] = balance.lines[i].to_ship;
+    if (!line.offer.isbn13.empty()) object["isbn13"] = line.offer.isbn13;
     lines.push_back(std::move(object));
   }
   return lines;
@@ -175,7 +173,7 @@ json::Array packing_json(const Packing& packing) {
                         {"shipping_class", orders::to_text(order.shipping_class)},
                         {"status", fulfilment::to_text(balance.status)},
                         {"shipping_address", postal_address_json(record.destination)},
-                        {"lines", packing_lines_json(order, balance, packing.isbns)}};
+                        {"lines", packing_lines_json(order, balance)}};
     if (const auto cause = blocked_by(record, balance); !cause.empty()) object["blocked"] = cause;
     array.push_back(std::move(object));
   }
@@ -192,7 +190,7 @@ std::string packing_slips_html(const Shop& shop, Packing packing, std::string_vi
   std::string html = start_page(Variables(shop, language), "packing_slip.title", packing);
   for (const fulfilment::Record& record : packing.records) {
     const Variables variables(shop, record.language);
-    html += variables.render("packing_slip.html", variables.packing_slip(record, packing.isbns));
+    html += variables.render("packing_slip.html", variables.packing_slip(record));
   }
   return html;
 }

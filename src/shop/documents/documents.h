@@ -63,11 +63,8 @@ json::Object postal_address_json(const orders::ShippingAddress& recipient);
 
 // The documents for packing orders. All functions are pure and thread-safe.
 
-using Isbns = std::map<std::string, std::string>;  // By book id. Lacks the books that have none.
-
 struct Packing {
   std::vector<fulfilment::Record> records;
-  Isbns isbns;
   std::vector<std::string> damaged_ids = {};        // Of the orders that could not be read.
   std::map<std::string, std::string> shelves = {};  // By book id. Only for the pick list.
 };

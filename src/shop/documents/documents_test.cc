@@ -47,13 +47,26 @@ class Documents : public ::testing::Test {
 
 TEST_F(Documents, ConfirmationHasTheWholeContractInBothForms) {
   const Mail confirmation = mail(MailKind::kConfirmation);
-  for (const char* expected :
-       {"ord_01KJPZKE80ABCDEFGHJKMNPQRS", "order JKMNPQRS of 2 March 2026", "Middlemarch",
-        "Used, good", "EUR\u00a029.80", "EUR\u00a042.79", "Voucher SPRING10", "−EUR\u00a04.28",
-        "EUR\u00a04.95", "Includes 7% tax on EUR\u00a028.29", "EUR\u00a01.98",
-        "Includes 19% tax on EUR\u00a011.08", "EUR\u00a02.11", "EUR\u00a043.46",
-        "working days: 2 to 4", "37073 Göttingen", "VAT ID DE000000000",
-        "https://shop.example/legal/returns?language=en", "https://shop.example/orders"}) {
+  for (const char* expected : {"ord_01KJPZKE80ABCDEFGHJKMNPQRS",
+                               "order JKMNPQRS of 2 March 2026",
+                               "Middlemarch",
+                               "Used, good",
+                               "EUR\u00a029.80",
+                               "EUR\u00a042.79",
+                               "Voucher SPRING10",
+                               "−EUR\u00a04.28",
+                               "EUR\u00a04.95",
+                               "Includes 7% tax on EUR\u00a028.29",
+                               "EUR\u00a01.98",
+                               "Includes 19% tax on EUR\u00a011.08",
+                               "EUR\u00a02.11",
+                               "EUR\u00a043.46",
+                               "working days: 2 to 4",
+                               "37073 Göttingen",
+                               "VAT ID DE000000000",
+                               "https://shop.example/legal/returns?language=en",
+                               "Germany",
+                               "https://shop.example/orders/ord_01KJPZKE80ABCDEFGHJKMNPQRS"}) {
     EXPECT_THAT(confirmation.text, HasSubstr(expected));
     EXPECT_THAT(confirmation.html, HasSubstr(expected));
   }
@@ -121,6 +134,46 @@ TEST_F(Documents, ConfirmationContainsTheTermsAndTheWithdrawalInstructions) {
   }
 }
 
+TEST_F(Documents, TermsInTheConfirmationHaveNoMarkdownAndAbsoluteLinks) {
+  selling::Settings settings = *shop_.settings;
+  settings.legal_pages["terms"] = {{"en", "", "## 1. Scope\n\n**All** [orders](returns)."}};
+  shop_.settings = std::make_shared<const selling::Settings>(settings);
+  EXPECT_THAT(mail(MailKind::kConfirmation).text,
+              HasSubstr("\n1. Scope\n\nAll orders (https://shop.example/legal/returns)."));
+  EXPECT_THAT(mail(MailKind::kConfirmation).html,
+              HasSubstr("<h2>1. Scope</h2>\n<p><strong>All</strong> "
+                        "<a href=\"https://shop.example/legal/returns\">"));
+}
+
+TEST_F(Documents, EveryDocumentDescribesTheCopyInItsReadersLanguage) {
+  record_ = canceled();
+  record_.shipments = example_record().shipments;
+  fulfilment::Record to_pack = unshipped("ord_A");
+  for (const auto& [language, description] :
+       {std::pair{"en",
+                  "A Study · Ann, Bo · Town, volume 2 · Kestrel · Edition: 3 · Hardcover · "
+                  "German · ISBN 9780141439549 · Used, good · Stained. Signed."},
+        {"de",
+         "A Study · Ann, Bo · Town, Band 2 · Kestrel · Auflage: 3 · Gebunden · "
+         "ISBN 9780141439549 · Gebraucht, gut · Stained. Signed."}}) {
+    for (fulfilment::Record* record : {&record_, &to_pack}) {
+      record->language = language;
+      record->order.lines[0].condition = "good";
+      record->order.lines[0].offer = {
+          "A Study",       {"Ann", "Bo"},      "Town", "2", "Kestrel", "3", "hardcover", "de",
+          "9780141439549", "Stained.\nSigned."};
+    }
+    std::vector<std::string> documents = {receipt_html(shop_, record_),
+                                          pick_list_html(shop_, {{to_pack}}, language),
+                                          packing_slips_html(shop_, {{to_pack}}, "")};
+    for (const auto& [kind, detail] : kExampleMails) {
+      if (kind >= MailKind::kWithdrawal) continue;  // These list no books for the buyer.
+      documents.insert(documents.end(), {mail(kind, detail).text, mail(kind, detail).html});
+    }
+    for (const std::string& document : documents) EXPECT_THAT(document, HasSubstr(description));
+  }
+}
+
 TEST_F(Documents, CorrectionOfTrackingNamesNeitherTheAddressNorFurtherParcels) {
   const std::string text = mail(MailKind::kShipment, "shp_1/7").text;
   EXPECT_THAT(text, HasSubstr("corrected the tracking details"));
@@ -141,7 +194,7 @@ TEST_F(Documents, ShopWithoutUrlHasNoLinks) {
 
 TEST_F(Documents, HostileTextIsEscapedInHtmlAndLiteralInText) {
   const std::string hostile = "\"'><script>&{{shop.name}}{{#a}}";
-  for (orders::Line& line : record_.order.lines) line.title = hostile;
+  for (orders::Line& line : record_.order.lines) line.title = line.offer.condition_note = hostile;
   record_.customer.name = record_.destination.name = record_.billing_address.line1 = hostile;
   record_.shipments[0].carrier = record_.shipments[0].tracking_number = hostile;
   record_.shipments[0].tracking_url = "javascript:alert(1)";
@@ -185,12 +238,11 @@ TEST_F(Documents, ReceiptOfAnonymisedOrderHasNoBuyer) {
 }
 
 TEST_F(Documents, PickListSumsWhatIsLeftAndNamesBlockedOrders) {
-  Packing packing{{record_, unshipped("ord_A"), unshipped("ord_B"), unshipped("ord_C")},
-                  {{"bk_1", "9780141439549"}}};
+  Packing packing{{record_, unshipped("ord_A"), unshipped("ord_B"), unshipped("ord_C")}};
   packing.records[2].disputes = {{.id = "dp_1"}};
   packing.records[3].unmatched_refunds = {{"re_1", 100}};
   const std::string html = pick_list_html(shop_, packing, "");
-  EXPECT_THAT(html, AllOf(HasSubstr("Orders: 2. Copies: 4."), HasSubstr("9780141439549"),
+  EXPECT_THAT(html, AllOf(HasSubstr("Orders: 2. Copies: 4."),
                           HasSubstr("<b>2</b></td>\n<td><bdi>Bird Calendar"),
                           HasSubstr("ord_B is left out"), HasSubstr("ord_C is left out")));
   EXPECT_LT(html.find("Bird Calendar"), html.find("Middlemarch"));
@@ -202,7 +254,7 @@ TEST_F(Documents, PickListSumsWhatIsLeftAndNamesBlockedOrders) {
 }
 
 TEST_F(Documents, PackingListBlocksWithdrawnAndFullyRefundedOrders) {
-  Packing packing{{unshipped("ord_A"), unshipped("ord_B")}, {}};
+  Packing packing{{unshipped("ord_A"), unshipped("ord_B")}};
   packing.records[0].withdrawals = {{.open = true}};
   fulfilment::Record& refunded = packing.records[1];
   const int64_t total_minor = fulfilment::balance_of(refunded).refundable.gross_minor;

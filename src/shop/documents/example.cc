@@ -54,6 +54,8 @@ fulfilment::Record example_record() {
 json::Object example_format_variables() {
   return {{"format.money", {{"amount", "1.00"}, {"currency", "EUR"}}},
           {"format.percent", json::Object{{"number", "7"}}},
+          {"format.edition", json::Object{{"edition", "2nd"}}},
+          {"format.volume", {{"series", "S"}, {"volume", "1"}}},
           {"format.date", {{"day", "2"}, {"month", "3"}, {"month_name", "M"}, {"year", "2026"}}}};
 }
 
@@ -64,13 +66,13 @@ json::Object example_variables(std::shared_ptr<const Templates> templates) {
   json::Object mail = *variables.mail(MailKind::kConfirmation, record, "");
   for (const auto& [kind, detail] : kExampleMails)
     mail[to_text(kind)] = variables.mail(kind, record, detail)->at(to_text(kind));
-  const Packing packing{{record}, {}};
+  const Packing packing{{record}};
   return {{"subject.txt", mail},
           {"mail.txt", mail},
           {"mail.html", mail},
           {"page.html", variables.page("receipt.title", {record.order.id.value})},
           {"receipt.html", variables.receipt(record)},
-          {"packing_slip.html", variables.packing_slip(record, packing.isbns)},
+          {"packing_slip.html", variables.packing_slip(record)},
           {"pick_list.html", variables.pick_list(packing)}};
 }
 

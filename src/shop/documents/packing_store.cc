@@ -19,9 +19,6 @@ constexpr postgres::Statement kToPack{R"(
       (EXISTS (SELECT FROM orders.orders WHERE order_id = $1 AND shipping_class <> 'express'), $1)
   ORDER BY shipping_class <> 'express', order_id LIMIT $2)"};
 
-constexpr postgres::Statement kIsbns{
-    "SELECT book_id, isbn13 FROM catalogue.book "
-    "WHERE book_id = ANY($1::text[]) AND num_nulls(isbn13) = 0"};
 constexpr postgres::Statement kShelves{
     "SELECT book_id, shelf_location FROM catalogue.book WHERE book_id = ANY($1::text[])"};
 
@@ -84,8 +81,6 @@ absl::StatusOr<Packing> read_packing(postgres::Pool& pool,
   std::vector<std::string> book_ids;
   for (const fulfilment::Record& record : packing.records)
     for (const orders::Line& line : record.order.lines) book_ids.push_back(line.book_id);
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      packing.isbns, postgres::by_key<std::string>(pool.query(kIsbns, {book_ids}, deadline)));
   BOOKSTORE_ASSIGN_OR_RETURN(
       packing.shelves, postgres::by_key<std::string>(pool.query(kShelves, {book_ids}, deadline)));
   return packing;

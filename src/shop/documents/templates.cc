@@ -180,7 +180,8 @@ class Expander {
       return template_error(origin,
                             absl::StrCat("'", tag.name, "' is not text; use {{#", tag.name, "}}"));
     }
-    if (html_ && tag.type == TagType::unescaped_variable)
+    // Only the legal texts have the variable `html`, which has no scripts.
+    if (html_ && tag.type == TagType::unescaped_variable && tag.name != "html")
       return template_error(origin, "'" + tag.name + "' must be escaped; use two braces");
     return absl::OkStatus();
   }

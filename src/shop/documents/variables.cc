@@ -6,6 +6,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/status.h"
 #include "base/text/clean_text.h"
@@ -14,6 +15,7 @@
 #include "fulfilment/record.h"
 #include "i18n/locale_data.h"
 #include "json/json.h"
+#include "markup/markdown.h"
 
 namespace bookstore::documents {
 namespace {
@@ -66,6 +68,30 @@ std::string Formats::percent(int32_t millipercent) const {
                            json::Object{{"number", number(percent_digits(millipercent))}});
 }
 
+std::string Formats::description(const orders::Line& line) const {
+  const orders::Offer& offer = line.offer;
+  const bool is_foreign =
+      !offer.language.empty() && offer.language != "und" && offer.language != language_;
+  std::vector<std::string> parts = {
+      offer.subtitle,
+      absl::StrJoin(offer.authors, ", "),
+      offer.volume.empty()
+          ? ""
+          : templates_.render("format.volume", language_,
+                              {{"series", offer.series}, {"volume", offer.volume}}),
+      offer.publisher,
+      offer.edition.empty() ? ""
+                            : templates_.render("format.edition", language_,
+                                                json::Object{{"edition", offer.edition}}),
+      text("binding." + offer.binding),
+      is_foreign ? i18n::language_name(offer.language, language_) : "",
+      offer.isbn13.empty() ? "" : "ISBN " + offer.isbn13,
+      text("condition." + line.condition),
+      base::clean_text(offer.condition_note)};
+  std::erase(parts, "");
+  return absl::StrJoin(parts, " · ");
+}
+
 std::string Formats::date(base::WallMs time_ms) const {
   const base::CivilTime civil =
       base::civil_from_wall(time_ms + i18n::utc_offset_ms(time_zone_, time_ms));
@@ -99,16 +125,6 @@ json::Array non_empty_lines(const std::vector<std::string>& lines) {
   return array;
 }
 
-json::Array address_lines(const std::string& name, const orders::Address& address) {
-  const bool code_last =
-      std::ranges::find(kPostalCodeLast, address.country) != kPostalCodeLast.end();
-  const std::string place = absl::StrCat(address.city, " ", address.region);
-  return non_empty_lines(
-      {name, address.line1, address.line2,
-       code_last ? place + " " + address.postal_code : address.postal_code + " " + place,
-       address.country});
-}
-
 // For people. The console's search finds it, and it grants no access.
 std::string order_number(const ids::OrderId& id) {
   return id.value.substr(id.value.size() - std::min<size_t>(id.value.size(), 8));
@@ -121,6 +137,17 @@ std::string web_url_or_empty(const std::string& url) {
 }
 
 }  // namespace
+
+json::Array Variables::address_lines(const std::string& name,
+                                     const orders::Address& address) const {
+  const bool code_last =
+      std::ranges::find(kPostalCodeLast, address.country) != kPostalCodeLast.end();
+  const std::string place = absl::StrCat(address.city, " ", address.region);
+  return non_empty_lines(
+      {name, address.line1, address.line2,
+       code_last ? place + " " + address.postal_code : address.postal_code + " " + place,
+       i18n::country_name(address.country, formats_.language())});
+}
 
 json::Object Variables::of_shop() const {
   const auto link = [&](const std::string& path) {
@@ -144,10 +171,10 @@ json::Object Variables::of_shop() const {
           {"seller", of_seller(shop_.settings->seller)}};
 }
 
-json::Object Variables::of_seller(const selling::Seller& seller) {
+json::Object Variables::of_seller(const selling::Seller& seller) const {
   std::vector<std::string> address = seller.address;
   address.insert(address.begin(), seller.name);
-  address.push_back(seller.country);
+  address.push_back(i18n::country_name(seller.country, formats_.language()));
   return {{"name", seller.name},
           {"address", non_empty_lines(address)},
           {"email", seller.email},
@@ -157,14 +184,17 @@ json::Object Variables::of_seller(const selling::Seller& seller) {
 
 // A link is not a durable medium (CJEU C-49/11), so the confirmation contains these pages.
 json::Array Variables::legal_texts() const {
+  const std::string base_url = shop_.url.empty() ? "" : shop_.url + "/legal/";
   json::Array texts;
   for (const std::string id : {"terms", "returns"}) {
     const auto page = shop_.settings->legal_pages.find(id);
     if (page == shop_.settings->legal_pages.end()) continue;
     auto text = std::ranges::find(page->second, formats_.language(), &selling::LegalText::language);
     if (text == page->second.end()) text = page->second.begin();
-    texts.push_back(
-        json::Object{{"title", formats_.text("legal." + id)}, {"text", text->markdown}});
+    texts.push_back(json::Object{
+        {"title", formats_.text("legal." + id)},
+        {"text", markup::markdown_to_text(text->markdown, base_url)},
+        {"html", markup::markdown_to_html(text->markdown, base_url).value_or(text->html)}});
   }
   return texts;
 }
@@ -173,14 +203,13 @@ json::Object Variables::line(const orders::Line& line, uint32_t quantity) const 
   return {{"book_id", line.book_id},
           {"title", line.title},
           {"condition", formats_.text("condition." + line.condition)},
+          {"description", formats_.description(line)},
+          {"isbn", line.offer.isbn13},
           {"quantity", std::to_string(quantity)}};
 }
 
-json::Object Variables::book(const orders::Line& ordered, uint32_t quantity,
-                             const Isbns& isbns) const {
+json::Object Variables::book(const orders::Line& ordered, uint32_t quantity) const {
   json::Object variables = line(ordered, quantity);
-  const auto isbn = isbns.find(ordered.book_id);
-  variables["isbn"] = isbn == isbns.end() ? "" : isbn->second;
   variables["shelf"] = "";  // The pick list sets it. The packing slip goes to the buyer.
   return variables;
 }
@@ -190,6 +219,7 @@ json::Object Variables::order_without_prices(const Record& record) const {
   const orders::ShippingAddress billing{record.customer.name, record.billing_address};
   return {{"id", order.id.value},
           {"number", order_number(order.id)},
+          {"url", shop_.url.empty() ? "" : shop_.url + "/orders/" + order.id.value},
           {"date", formats_.date(order.created_at_ms)},
           {"method", formats_.text("delivery." + std::string(to_text(order.shipping_class)))},
           {"destination", address_lines(record.destination.name, record.destination.address)},
@@ -361,12 +391,12 @@ json::Object Variables::receipt(const Record& record) const {
   return variables;
 }
 
-json::Object Variables::packing_slip(const Record& record, const Isbns& isbns) const {
+json::Object Variables::packing_slip(const Record& record) const {
   const fulfilment::Balance balance = fulfilment::balance_of(record);
   json::Array books;
   for (size_t i = 0; i < balance.lines.size(); ++i) {
     if (const uint32_t quantity = balance.lines[i].to_ship; quantity > 0)
-      books.push_back(book(record.order.lines[i], quantity, isbns));
+      books.push_back(book(record.order.lines[i], quantity));
   }
   json::Object variables = of_shop();
   variables["order"] = order_without_prices(record);
@@ -375,7 +405,7 @@ json::Object Variables::packing_slip(const Record& record, const Isbns& isbns) c
 }
 
 json::Object Variables::pick_list(const Packing& packing) const {
-  // By shelf, folded title, book id and condition.
+  // By shelf, folded title, book id and description.
   std::map<std::tuple<std::string, std::string, std::string, std::string>, orders::Line> sums;
   uint32_t copies = 0;
   for (const Record& record : packing.records) {
@@ -385,17 +415,17 @@ json::Object Variables::pick_list(const Packing& packing) const {
       first.quantity = 0;
       if (balance.lines[i].to_ship == 0) continue;
       const auto shelf = packing.shelves.find(first.book_id);
-      sums.try_emplace(
-              {shelf == packing.shelves.end() ? "" : shelf->second,
-               base::folded_letters_and_digits(first.title), first.book_id, first.condition},
-              first)
+      sums.try_emplace({shelf == packing.shelves.end() ? "" : shelf->second,
+                        base::folded_letters_and_digits(first.title), first.book_id,
+                        formats_.description(first)},
+                       first)
           .first->second.quantity += balance.lines[i].to_ship;
       copies += balance.lines[i].to_ship;
     }
   }
   json::Array books;
   for (const auto& [key, sum] : sums) {
-    books.push_back(book(sum, sum.quantity, packing.isbns));
+    books.push_back(book(sum, sum.quantity));
     books.back().as_object()["shelf"] = std::get<0>(key);
   }
   json::Object variables = of_shop();

@@ -30,6 +30,9 @@ class Formats {
   // Requires an amount that is not negative.
   std::string money(const money::Money& amount) const;
   std::string percent(int32_t millipercent) const;
+  // Returns what distinguishes the line's book from other offers of its title. web/shared/offer.ts
+  // builds the same text for the pages.
+  std::string description(const orders::Line& line) const;
   // Both use the shop's time zone.
   std::string date(base::WallMs time_ms) const;
   std::string time_of_day(base::WallMs time_ms) const;
@@ -70,18 +73,19 @@ class Variables {
   json::Object page(std::string_view title_key, const std::vector<std::string>& skipped = {},
                     bool empty = false) const;
   json::Object receipt(const fulfilment::Record& record) const;
-  json::Object packing_slip(const fulfilment::Record& record, const Isbns& isbns) const;
+  json::Object packing_slip(const fulfilment::Record& record) const;
   json::Object pick_list(const Packing& packing) const;
 
  private:
   json::Object of_shop() const;
-  static json::Object of_seller(const selling::Seller& seller);
+  json::Object of_seller(const selling::Seller& seller) const;
+  json::Array address_lines(const std::string& name, const orders::Address& address) const;
   json::Array legal_texts() const;
   json::Object of_order(const fulfilment::Record& record) const;
   json::Object order_without_prices(const fulfilment::Record& record) const;
   void add_prices(json::Object& variables, const orders::Order& order) const;
   json::Object line(const orders::Line& line, uint32_t quantity) const;
-  json::Object book(const orders::Line& line, uint32_t quantity, const Isbns& isbns) const;
+  json::Object book(const orders::Line& line, uint32_t quantity) const;
   json::Object shipment(const fulfilment::Record& record,
                         const fulfilment::Shipment& shipment) const;
   json::Object refund(const fulfilment::Record& record, const fulfilment::Refund& refund) const;

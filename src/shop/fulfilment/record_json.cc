@@ -5,6 +5,7 @@
 #include "fulfilment/plan.h"
 #include "fulfilment/record.h"
 #include "json/encode.h"
+#include "orders/line_json.h"
 
 namespace bookstore::fulfilment {
 
@@ -29,16 +30,17 @@ json::Array lines_json(const Record& record, const Balance& balance) {
   for (size_t i = 0; i < balance.lines.size(); ++i) {
     const orders::Line& line = record.order.lines[i];
     const LineBalance& left = balance.lines[i];
-    lines.push_back(json::Object{{"book_id", line.book_id},
-                                 {"title", line.title},
-                                 {"quantity", line.quantity},
-                                 {"shipped", left.shipped},
-                                 {"refunded_unshipped", left.refunded_unshipped},
-                                 {"returned", left.returned},
-                                 {"to_ship", left.to_ship},
-                                 {"returnable", left.returnable},
-                                 {"refundable", refundable_json(record, balance, left.goods_left)},
-                                 {"refund_due", money_json(record, left.due_minor)}});
+    json::Object object = orders::ordered_book_json(line);
+    object.insert({{"quantity", line.quantity},
+                   {"unit_price", money_json(record, line.unit_price_minor)},
+                   {"shipped", left.shipped},
+                   {"refunded_unshipped", left.refunded_unshipped},
+                   {"returned", left.returned},
+                   {"to_ship", left.to_ship},
+                   {"returnable", left.returnable},
+                   {"refundable", refundable_json(record, balance, left.goods_left)},
+                   {"refund_due", money_json(record, left.due_minor)}});
+    lines.push_back(std::move(object));
   }
   return lines;
 }

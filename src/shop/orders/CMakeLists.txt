@@ -1,9 +1,9 @@
 bookstore_library(NAME orders_core
-  HDRS cards/card_budget.h key_decision.h order.h state.h
+  HDRS cards/card_budget.h key_decision.h line_json.h order.h state.h
        payment/payment_decision.h
-  SRCS cards/card_budget.cc key_decision.cc order.cc state.cc
+  SRCS cards/card_budget.cc key_decision.cc line_json.cc order.cc state.cc
        payment/payment_decision.cc
-  DEPS base ids money)
+  DEPS base ids json money)
 
 bookstore_library(NAME orders
   HDRS cards/card_attempts.h cleanup_rows.h customer_orders.h history.h operator_view.h personal_data.h rows.h store.h

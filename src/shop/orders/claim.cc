@@ -1,4 +1,5 @@
 #include <chrono>
+#include <deque>
 
 #include "absl/strings/cord.h"
 #include "base/check.h"
@@ -96,12 +97,54 @@ Statement insert_orders() {
   return {sql};
 }
 
-constexpr postgres::JoinedStatement kInsertLines{
-    "INSERT INTO orders.order_line (order_id, position, ", kLineColumns,
-    ") "
-    "SELECT * FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::int[], $6::bigint[], "
-    "$7::text[], $8::bigint[], $9::int[], $10::bigint[], $11::bigint[], $12::bigint[], "
-    "$13::bigint[])"};
+struct LineRow {
+  const Claim& claim;
+  const Line& line;
+  int64_t position;
+};
+
+// clang-format off
+constexpr postgres::WrittenColumn<LineRow> kWrittenLineColumns[] = {
+    {"order_id", "text", [](const LineRow& row) -> Param { return row.claim.order_id.value; }},
+    {"position", "integer", [](const LineRow& row) -> Param { return row.position; }},
+    {"book_id", "text", [](const LineRow& row) -> Param { return row.line.book_id; }},
+    {"title", "text", [](const LineRow& row) -> Param { return row.line.title; }},
+    {"quantity", "integer", [](const LineRow& row) -> Param { return row.line.quantity; }},
+    {"unit_price_minor", "bigint",
+     [](const LineRow& row) -> Param { return row.line.unit_price_minor; }},
+    {"condition", "text", [](const LineRow& row) -> Param { return row.line.condition; }},
+    {"discount_minor", "bigint",
+     [](const LineRow& row) -> Param { return row.line.parts.discount_minor; }},
+    {"rate_millipercent", "integer",
+     [](const LineRow& row) -> Param { return row.line.parts.rate_millipercent; }},
+    {"goods_minor", "bigint",
+     [](const LineRow& row) -> Param { return row.line.parts.goods_minor; }},
+    {"goods_tax_minor", "bigint",
+     [](const LineRow& row) -> Param { return row.line.parts.goods_tax_minor; }},
+    {"delivery_minor", "bigint",
+     [](const LineRow& row) -> Param { return row.line.parts.delivery_minor; }},
+    {"delivery_tax_minor", "bigint",
+     [](const LineRow& row) -> Param { return row.line.parts.delivery_tax_minor; }},
+    {"subtitle", "text", [](const LineRow& row) -> Param { return row.line.offer.subtitle; }},
+    {"authors", "text[]", [](const LineRow& row) -> Param { return row.line.offer.authors; }},
+    {"series", "text", [](const LineRow& row) -> Param { return row.line.offer.series; }},
+    {"volume", "text", [](const LineRow& row) -> Param { return row.line.offer.volume; }},
+    {"publisher", "text", [](const LineRow& row) -> Param { return row.line.offer.publisher; }},
+    {"edition", "text", [](const LineRow& row) -> Param { return row.line.offer.edition; }},
+    {"binding", "text", [](const LineRow& row) -> Param { return row.line.offer.binding; }},
+    {"language", "text", [](const LineRow& row) -> Param { return row.line.offer.language; }},
+    {"isbn13", "text", [](const LineRow& row) -> Param { return row.line.offer.isbn13; }},
+    {"condition_note", "text",
+     [](const LineRow& row) -> Param { return row.line.offer.condition_note; }},
+};
+// clang-format on
+
+Statement insert_lines() {
+  static const std::string sql = "INSERT INTO orders.order_line (" +
+                                 postgres::column_names(kWrittenLineColumns) + ") " +
+                                 postgres::select_rows(kWrittenLineColumns);
+  return {sql};
+}
 
 constexpr Statement kInsertKeys{
     "INSERT INTO orders.idempotency_key (key_hash, order_id) "
@@ -156,42 +199,15 @@ absl::Status take_voucher_use(postgres::Transaction& transaction, const std::str
 
 using Claims = std::span<const Claim* const>;
 
-template <class Number>
-Param parts_column(Claims claims, Number LineParts::*member) {
-  std::vector<int64_t> values;
-  for (const Claim* claim : claims) {
-    for (const Line& line : claim->lines) values.push_back(line.parts.*member);
-  }
-  return values;
-}
-
 std::vector<Param> line_params(Claims claims) {
-  std::vector<std::string_view> order_ids, book_ids, titles, conditions;
-  std::vector<int64_t> positions, quantities, prices;
+  std::deque<LineRow> rows;  // Keeps the addresses of its elements.
+  std::vector<const LineRow*> pointers;
   for (const Claim* claim : claims) {
-    for (const Line& line : claim->lines) {
-      order_ids.push_back(claim->order_id.value);
-      positions.push_back(&line - claim->lines.data() + 1);
-      book_ids.push_back(line.book_id);
-      titles.push_back(line.title);
-      quantities.push_back(line.quantity);
-      prices.push_back(line.unit_price_minor);
-      conditions.push_back(line.condition);
-    }
+    int64_t position = 0;
+    for (const Line& line : claim->lines)
+      pointers.push_back(&rows.emplace_back(LineRow{*claim, line, ++position}));
   }
-  return {order_ids,
-          positions,
-          book_ids,
-          titles,
-          quantities,
-          prices,
-          conditions,
-          parts_column(claims, &LineParts::discount_minor),
-          parts_column(claims, &LineParts::rate_millipercent),
-          parts_column(claims, &LineParts::goods_minor),
-          parts_column(claims, &LineParts::goods_tax_minor),
-          parts_column(claims, &LineParts::delivery_minor),
-          parts_column(claims, &LineParts::delivery_tax_minor)};
+  return postgres::row_params(kWrittenLineColumns, pointers);
 }
 
 std::vector<Param> key_params(Claims claims) {
@@ -218,7 +234,7 @@ absl::StatusOr<base::WallMs> insert_claim(postgres::Transaction& transaction, co
   const Claims claims(&only, 1);
   postgres::Batch batch = transaction.batch();
   const size_t inserted = batch.add(insert_orders(), postgres::row_params(kClaimedColumns, claims));
-  batch.add(kInsertLines, line_params(claims));
+  batch.add(insert_lines(), line_params(claims));
   const size_t key = old ? batch.add(kTransferKey, {Bytes{claim.key_hash}, old->order_id.value,
                                                     claim.order_id.value, old->rejections})
                          : batch.add(kInsertKeys, key_params(claims));
@@ -279,7 +295,7 @@ absl::StatusOr<std::vector<base::WallMs>> Store::claim_new_keys(Claims claims,
   // which makes this commit durable too.
   batch.add(postgres::kRelaxed, {});
   const size_t inserted = batch.add(insert_orders(), postgres::row_params(kClaimedColumns, claims));
-  batch.add(kInsertLines, line_params(claims));
+  batch.add(insert_lines(), line_params(claims));
   batch.add(kInsertKeys, key_params(claims));
   BOOKSTORE_CRASH_BEFORE(kClaim);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));

@@ -44,6 +44,20 @@ struct Accounting {
   std::string tax_region, tax_jurisdiction;  // See selling::Jurisdiction.
 };
 
+// What distinguished a book from other offers of its title when it was ordered, besides its
+// condition. The members are those of catalogue::Book. Any can be empty, and all are in old orders.
+struct Offer {
+  std::string subtitle = {};
+  std::vector<std::string> authors = {};
+  std::string series = {}, volume = {};
+  std::string publisher = {}, edition = {};
+  std::string binding = {};  // As named in catalogue/book_names.h.
+  std::string language = {};
+  std::string isbn13 = {};
+  std::string condition_note = {};
+  friend bool operator==(const Offer&, const Offer&) = default;
+};
+
 // One order line. The price is the catalogue price when the order was created and never changes.
 struct Line {
   std::string book_id;
@@ -53,6 +67,7 @@ struct Line {
   int64_t unit_price_minor = 0;
   std::string condition = "new";  // Of the copies, as named in catalogue/book_names.h.
   LineParts parts = {};
+  Offer offer = {};
   friend bool operator==(const Line&, const Line&) = default;
 };
 

@@ -22,11 +22,16 @@ inline std::optional<std::string> text_or_null(const std::string& text) {
 // The columns of a Line.
 inline constexpr char kLineColumns[] = R"(
   book_id, title, quantity, unit_price_minor, condition, discount_minor, rate_millipercent,
-  goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor )";
+  goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor, subtitle, authors, series,
+  volume, publisher, edition, binding, language, isbn13, condition_note )";
 BOOST_DESCRIBE_STRUCT(LineParts, (),
                       (discount_minor, rate_millipercent, goods_minor, goods_tax_minor,
                        delivery_minor, delivery_tax_minor))
-BOOST_DESCRIBE_STRUCT(Line, (), (book_id, title, quantity, unit_price_minor, condition, parts))
+BOOST_DESCRIBE_STRUCT(Offer, (),
+                      (subtitle, authors, series, volume, publisher, edition, binding, language,
+                       isbn13, condition_note))
+BOOST_DESCRIBE_STRUCT(Line, (),
+                      (book_id, title, quantity, unit_price_minor, condition, parts, offer))
 
 inline constexpr postgres::JoinedStatement kOrderLines{
     "SELECT order_id, ", kLineColumns,

@@ -1,6 +1,7 @@
 // Notices about a paid order's disputes and withdrawals, and about refunds that are due.
 import { money } from '../../shared/money';
 import { date } from '../format';
+import { fullNameOf } from '../offer';
 import { ActionButtons, type ActionProps } from './action_buttons';
 import { canShip, hasCopiesToShip, hasOpenDispute, hasOpenWithdrawal } from './selectors';
 import type { Fulfilment } from './types';
@@ -90,10 +91,10 @@ export const RefundsDue = ({ fulfilment }: { fulfilment: Fulfilment }) =>
   !hasOpenDispute(fulfilment) &&
   fulfilment.lines
     .filter(({ refund_due }) => refund_due.minor > 0)
-    .map(({ book_id, title, refund_due }) => (
+    .map(({ book_id, refund_due, ...line }) => (
       <div key={book_id} className="notice wait">
-        You still have {money(refund_due)} for canceled or returned copies of <bdi>{title}</bdi>. Refund this amount for
-        that book.
+        You still have {money(refund_due)} for canceled or returned copies of <bdi>{fullNameOf(line)}</bdi>. Refund this
+        amount for that book.
       </div>
     ));
 

@@ -3,6 +3,7 @@ import { useRef, useState } from 'react';
 import { money } from '../../shared/money';
 import { withBase } from '../../shared/site';
 import type { Order } from '../api';
+import { LineName } from '../offer';
 import { LoadError } from '../components';
 import { OrderMessages } from '../messages/message_list';
 import { useOutcome } from '../outcome';
@@ -31,10 +32,10 @@ const Lines = ({ fulfilment }: { fulfilment: Fulfilment }) => (
       </tr>
     </thead>
     <tbody>
-      {fulfilment.lines.map(({ book_id, title, to_ship, shipped, refunded_unshipped, returned }) => (
+      {fulfilment.lines.map(({ book_id, to_ship, shipped, refunded_unshipped, returned, ...line }) => (
         <tr key={book_id}>
           <th scope="row">
-            <bdi>{title}</bdi>
+            <LineName line={line} />
           </th>
           {[to_ship, shipped, refunded_unshipped + returned].map((copies, i) => (
             <td key={i} className="number">

@@ -5,7 +5,8 @@ import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import { withBase } from '../../shared/site';
 import { Checkbox, LoadError, StatusIcon } from '../components';
-import { conditionSuffix, date } from '../format';
+import { countryName, date } from '../format';
+import { LineName } from '../offer';
 import { useOutcome, type ReportOutcome } from '../outcome';
 import { usePages } from '../requests';
 import { NeedsScope, useHasScope } from '../session';
@@ -22,7 +23,6 @@ const BLOCKS = {
   withdrawal: 'the buyer has withdrawn from the purchase',
   refunded: 'the whole amount is refunded. Open the order and refund everything to remove it',
 };
-const countries = new Intl.DisplayNames('en', { type: 'region' });
 
 function Address({
   address: { name, line1, line2, postal_code, city, region, country },
@@ -34,7 +34,7 @@ function Address({
     line1,
     line2,
     [postal_code, city, region].filter(Boolean).join(' '),
-    country && countries.of(country),
+    country && countryName(country),
   ];
   return (
     <p>
@@ -88,14 +88,12 @@ function Parcel({ order, selected, select, report }: ParcelProps) {
       <ul className="books">
         {lines
           .filter(({ to_ship }) => to_ship > 0)
-          .map(({ book_id, isbn13, title, condition, to_ship }) => (
-            <li key={book_id}>
-              <b>{to_ship} ×</b>{' '}
+          .map((line) => (
+            <li key={line.book_id}>
+              <b>{line.to_ship} ×</b>{' '}
               <span>
-                <bdi>{title}</bdi>
-                {conditionSuffix(condition)}
-                <br />
-                <span className="soft">{isbn13 ? `ISBN ${isbn13}` : `No ISBN, id ${book_id}`}</span>
+                <LineName line={line} />
+                <span className="offer soft">Item {line.book_id}</span>
               </span>
             </li>
           ))}

@@ -2,6 +2,7 @@
 import { money } from '../../shared/money';
 import { Checkbox } from '../components';
 import { Field } from '../field';
+import { descriptionOf, fullNameOf } from '../offer';
 import { quantityError, readAmount, readQuantities, type Texts } from './form_values';
 import type { Fulfilment, UnmatchedRefund } from './types';
 
@@ -19,9 +20,9 @@ export interface Values {
 
 const rowsOf = ({ lines }: Fulfilment) =>
   lines
-    .flatMap(({ book_id, title, to_ship, returnable }) => [
-      { name: `unshipped ${book_id}`, book_id, title, available: to_ship, returned: false },
-      { name: `returned ${book_id}`, book_id, title, available: returnable, returned: true },
+    .flatMap((line) => [
+      { ...line, name: `unshipped ${line.book_id}`, available: line.to_ship, returned: false },
+      { ...line, name: `returned ${line.book_id}`, available: line.returnable, returned: true },
     ])
     .filter(({ available }) => available > 0);
 
@@ -64,7 +65,11 @@ function LineFields({ fulfilment, values, errors, change }: FieldsProps) {
     <>
       <div className="quantities">
         {rowsOf(fulfilment).map((row) => (
-          <div key={row.name} role="group" aria-label={`${row.title}, ${row.returned ? 'returned' : 'not shipped'}`}>
+          <div
+            key={row.name}
+            role="group"
+            aria-label={`${fullNameOf(row)}, ${row.returned ? 'returned' : 'not shipped'}`}
+          >
             <Field
               label={`${row.title}, ${row.returned ? 'returned' : 'not shipped'}`}
               value={values.quantities[row.name] ?? ''}
@@ -79,6 +84,9 @@ function LineFields({ fulfilment, values, errors, change }: FieldsProps) {
             >
               Put back in stock
             </Checkbox>
+            <p className="offer soft">
+              <bdi>{[`${money(row.unit_price)} each`, descriptionOf(row)].filter(Boolean).join(' · ')}</bdi>
+            </p>
           </div>
         ))}
       </div>
@@ -92,7 +100,7 @@ function LineFields({ fulfilment, values, errors, change }: FieldsProps) {
 }
 
 function AmountFields({ fulfilment: { refundable, lines }, unmatched, values, errors, change }: FieldsProps) {
-  const books = { '': 'The whole order', ...Object.fromEntries(lines.map(({ book_id, title }) => [book_id, title])) };
+  const books = { '': 'The whole order', ...Object.fromEntries(lines.map((line) => [line.book_id, fullNameOf(line)])) };
   const limit = lines.find(({ book_id }) => book_id === values.bookId)?.refundable ?? refundable;
   return (
     <div className="book-fields">

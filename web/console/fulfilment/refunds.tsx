@@ -3,9 +3,10 @@ import { useRef, useState } from 'react';
 import { money } from '../../shared/money';
 import { StatusIcon } from '../components';
 import { date } from '../format';
+import { fullNameOf } from '../offer';
 import { ActionButtons, type ActionProps } from './action_buttons';
 import { RefundForm } from './refund_form';
-import { hasOpenDispute, titleOf } from './selectors';
+import { hasOpenDispute, lineOf } from './selectors';
 import type { Fulfilment, Refund, UnmatchedRefund } from './types';
 
 const STATUSES: Record<Refund['status'], string> = {
@@ -76,13 +77,14 @@ function RefundItem({ refund, ...props }: ActionProps & { refund: Refund }) {
       </p>
       {book_id && (
         <p>
-          For <bdi>{titleOf(props.fulfilment, book_id)}</bdi>
+          For <bdi>{fullNameOf(lineOf(props.fulfilment, book_id))}</bdi>
         </p>
       )}
       <ul>
         {lines.map(({ book_id, quantity, returned, restock }, i) => (
           <li key={i}>
-            {quantity} × <bdi>{titleOf(props.fulfilment, book_id)}</bdi>, {returned ? 'returned' : 'not shipped'}
+            {quantity} × <bdi>{fullNameOf(lineOf(props.fulfilment, book_id))}</bdi>,{' '}
+            {returned ? 'returned' : 'not shipped'}
             {restock ? ', back in stock' : ''}
           </li>
         ))}

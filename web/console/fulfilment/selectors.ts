@@ -1,8 +1,8 @@
 // Values that are derived from an order's fulfilment. Has no side effects.
 import type { Fulfilment } from './types';
 
-export const titleOf = ({ lines }: Fulfilment, bookId: string) =>
-  lines.find(({ book_id }) => book_id === bookId)?.title ?? bookId;
+export const lineOf = ({ lines }: Fulfilment, bookId: string) =>
+  lines.find(({ book_id }) => book_id === bookId) ?? { title: bookId };
 
 export const hasOpenDispute = ({ disputes }: Fulfilment) => disputes.some(({ status }) => status === 'open');
 

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import { orderNumber } from '../../shared/order_number';
 import { Checkbox } from '../components';
 import { Field } from '../field';
+import { fullNameOf } from '../offer';
 import { plural } from '../format';
 import type { ReportOutcome } from '../outcome';
 import { SubmissionForm, SubmitOrCancel, useSubmission } from '../submission';
@@ -70,7 +71,7 @@ function TrackingFields({ input, errors }: { input: ReturnType<typeof useTrackin
 interface ShipmentFormProps {
   orderId: string;
   version: number;
-  lines: Pick<Line, 'book_id' | 'title' | 'to_ship'>[];
+  lines: Pick<Line, 'book_id' | 'title' | 'condition' | 'offer' | 'to_ship'>[];
   report: ReportOutcome;
   onClose: () => void;
 }
@@ -85,7 +86,7 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
   const [quantities, setQuantities] = useState<Texts>({});
   const rows = lines
     .filter(({ to_ship }) => to_ship > 0)
-    .map(({ book_id, title, to_ship }) => ({ name: book_id, book_id, title, available: to_ship }));
+    .map((line) => ({ ...line, name: line.book_id, available: line.to_ship }));
   const textOf = ({ name, available }: (typeof rows)[number]) =>
     (partial ? quantities[name] : undefined) ?? `${available}`;
   const { chosen, errors } = readQuantities(rows, textOf);
@@ -126,7 +127,7 @@ export function ShipmentForm({ orderId, version, lines, report, onClose }: Shipm
           {rows.map((row) => (
             <Field
               key={row.name}
-              label={row.title}
+              label={fullNameOf(row)}
               value={textOf(row)}
               error={quantityError(failure.errors, row, chosen)}
               inputMode="numeric"

@@ -1,9 +1,10 @@
 // An order's shipments, with the actions that correct or void one.
 import { useRef, useState } from 'react';
 import { date } from '../format';
+import { fullNameOf } from '../offer';
 import { ActionButtons, type ActionProps } from './action_buttons';
 import { TrackingForm } from './corrections';
-import { titleOf } from './selectors';
+import { lineOf } from './selectors';
 import type { Shipment } from './types';
 
 const VOID_REASONS = {
@@ -50,7 +51,7 @@ function ShipmentItem({ shipment, ...props }: ActionProps & { shipment: Shipment
       <ul>
         {lines.map(({ book_id, quantity }) => (
           <li key={book_id}>
-            {quantity} × <bdi>{titleOf(props.fulfilment, book_id)}</bdi>
+            {quantity} × <bdi>{fullNameOf(lineOf(props.fulfilment, book_id))}</bdi>
           </li>
         ))}
       </ul>

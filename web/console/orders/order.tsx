@@ -43,6 +43,7 @@ export function OrderPage({ id }: { id: string }) {
       ],
     [timeline, abandoned, paymentOutcome],
   );
+  const startsOpen = location.hash === '#timeline';
   return (
     <main id="main" className="order" tabIndex={-1} aria-busy={!timeline && !error}>
       <h1>Order {orderNumber(id)}</h1>
@@ -72,18 +73,20 @@ export function OrderPage({ id }: { id: string }) {
         </>
       )}
       {timeline && (
-        <>
-          <h2>Timeline</h2>
+        <details className="timeline" open={startsOpen}>
+          <summary>
+            <h2>Timeline</h2>
+          </summary>
           <p>
             <a href={withBase(`/admin/v1/orders/${timeline.order_id}/timeline?format=shiviz`)}>Export for ShiViz</a> ·
             as text: <code className="wrap">./bookstore logs --why {timeline.order_id}</code>
           </p>
-        </>
-      )}
-      {timeline?.expired ? (
-        <p>The timeline was deleted at the end of its retention period.</p>
-      ) : (
-        attempts && (abandoned || earlier.error) && <Attempts attempts={attempts} log={log} />
+          {timeline.expired ? (
+            <p>The timeline was deleted at the end of its retention period.</p>
+          ) : (
+            attempts && (abandoned || earlier.error) && <Attempts attempts={attempts} log={log} />
+          )}
+        </details>
       )}
     </main>
   );

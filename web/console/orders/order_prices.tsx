@@ -79,12 +79,8 @@ export const PaymentProvider = ({
   order: Order;
 }) =>
   name && (
-    <p className="wrap">
-      Payment provider: {PROVIDERS[name] ?? name}
-      {payment_intent && (
-        <>
-          , <code>{payment_intent}</code>
-        </>
-      )}
-    </p>
+    <details>
+      <summary>Payment provider: {PROVIDERS[name] ?? name}</summary>
+      <p className="wrap">Payment id: {payment_intent ? <code>{payment_intent}</code> : 'none yet'}</p>
+    </details>
   );

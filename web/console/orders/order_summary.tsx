@@ -1,7 +1,8 @@
 // Summary of an order: state, lines, price, payment, customer and addresses.
 import { money } from '../../shared/money';
 import type { Order } from '../api';
-import { conditionSuffix, date } from '../format';
+import { countryName, date } from '../format';
+import { LineName } from '../offer';
 import type { Fulfilment } from '../fulfilment/types';
 import { useResource } from '../requests';
 import type { Address } from './action_effects';
@@ -9,7 +10,7 @@ import { OrderPrices, PayUntil, PaymentProvider, PaymentResolution } from './ord
 import { statusText } from './order_status';
 
 const formatAddress = ({ line1, line2, postal_code, city, region, country }: Address) =>
-  [line1, line2, postal_code, city, region, country].filter(Boolean).join(', ');
+  [line1, line2, postal_code, city, region, countryName(country)].filter(Boolean).join(', ');
 
 export function OrderSummary({ order }: { order: Order }) {
   const {
@@ -31,32 +32,40 @@ export function OrderSummary({ order }: { order: Order }) {
       </p>
       <PayUntil order={order} />
       <ul>
-        {lines.map(({ quantity, title, condition, book_id }, i) => (
-          <li key={i}>
-            {quantity} × <bdi>{title}</bdi>
-            {condition && `${conditionSuffix(condition)}, ${book_id}`}
+        {lines.map((line) => (
+          <li key={line.book_id}>
+            {line.quantity} × <LineName line={line} />
           </li>
         ))}
       </ul>
       <OrderPrices order={order} />
-      <PaymentProvider order={order} />
       <PaymentResolution order={order} />
       {anonymised_at ? (
         <p>
-          Personal data removed on {date(anonymised_at)}. Country: {billing_address.country}
+          Personal data removed on {date(anonymised_at)}. Country: {countryName(billing_address.country)}
         </p>
       ) : (
-        <p>
-          <bdi>{customer.name}</bdi>,{' '}
-          <a href={`mailto:${customer.email.split('@').map(encodeURIComponent).join('@')}`}>{customer.email}</a>,{' '}
-          <bdi>{formatAddress(billing_address)}</bdi>
-        </p>
+        <dl className="parties">
+          <dt>Buyer</dt>
+          <dd>
+            <bdi>{customer.name}</bdi>,{' '}
+            <a href={`mailto:${customer.email.split('@').map(encodeURIComponent).join('@')}`}>{customer.email}</a>
+          </dd>
+          <dt>{shipping_address ? 'Billing address' : 'Ships to'}</dt>
+          <dd>
+            <bdi>{formatAddress(billing_address)}</bdi>
+          </dd>
+          {shipping_address && (
+            <>
+              <dt>Ships to</dt>
+              <dd>
+                <bdi>{shipping_address.name}</bdi>, <bdi>{formatAddress(shipping_address)}</bdi>
+              </dd>
+            </>
+          )}
+        </dl>
       )}
-      {shipping_address && !anonymised_at && (
-        <p>
-          Ships to <bdi>{shipping_address.name}</bdi>, <bdi>{formatAddress(shipping_address)}</bdi>
-        </p>
-      )}
+      <PaymentProvider order={order} />
     </section>
   );
 }

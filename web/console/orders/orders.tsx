@@ -6,7 +6,8 @@ import { Link } from '../../shared/router';
 import type { Schema } from '../../shared/schema';
 import type { Order } from '../api';
 import { LoadError } from '../components';
-import { conditionSuffix, date, duration } from '../format';
+import { countryName, date, duration } from '../format';
+import { LineName } from '../offer';
 import { SalesExport } from '../fulfilment/sales';
 import { usePages, useResource } from '../requests';
 import { attentionDetails, attentionTitle, reviewTitle, type ListedOrder } from './action_effects';
@@ -23,21 +24,20 @@ function OrderDetails({ order }: { order: Order }) {
       {order.status === 'needs_attention' && <p>{attentionDetails(order)}</p>}
       {order.status === 'in_review' && <ReviewReasons order={order} />}
       <ul>
-        {order.lines.map(({ quantity, title, condition, book_id }, i) => (
-          <li key={i}>
-            {quantity} × <bdi>{title}</bdi>
-            {condition && `${conditionSuffix(condition)}, ${book_id}`}
+        {order.lines.map((line) => (
+          <li key={line.book_id}>
+            {line.quantity} × <LineName line={line} />
           </li>
         ))}
       </ul>
       <p>
-        <bdi>{customer.name}</bdi>, <bdi>{billing_address.city}</bdi>, {billing_address.country}
+        <bdi>{customer.name}</bdi>, <bdi>{billing_address.city}</bdi>, {countryName(billing_address.country)}
       </p>
       {order.status === 'in_review' && review?.decide_until && (
         <p>Declined automatically on {date(review.decide_until)} unless reviewed.</p>
       )}
       <PayUntil order={order} />
-      <Link href={`/console/orders/${order.id}`}>View timeline</Link>
+      <Link href={`/console/orders/${order.id}#timeline`}>View timeline</Link>
     </div>
   );
 }

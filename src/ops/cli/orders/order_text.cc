@@ -353,8 +353,8 @@ std::vector<std::vector<terminal::Cell>> order_lines(const json::Value& order) {
   if (lines == nullptr || !lines->is_array()) return rows;
   for (const json::Value& line : lines->get_array()) {
     std::string title = text_of(at(line, "/title"));
-    if (const json::Value* condition = at(line, "/condition"))
-      title += " (condition: " + text_of(condition) + ")";
+    for (const char* detail : {"/offer/binding", "/condition", "/offer/isbn13"})
+      if (const json::Value* value = at(line, detail)) title += " · " + text_of(value);
     rows.push_back({{text_of(at(line, "/book_id"))},
                     {title},
                     {text_of(at(line, "/quantity"))},

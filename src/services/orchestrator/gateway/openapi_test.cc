@@ -245,7 +245,13 @@ TEST(OpenApi, OrderMatchesSchema) {
   order.id = {"ord_01J0000000000000000000000A"};
   order.reason = "x";
   order.total = {"EUR", 1};
-  order.lines = {{"b1", "T", 1, 1, "good", orders::LineParts{}}};
+  order.lines = {{"b1",
+                  "T",
+                  1,
+                  1,
+                  "good",
+                  orders::LineParts{},
+                  {"S", {"A"}, "Series", "1", "P", "2nd", "audio", "en", "9780306406157", "N"}}};
   order.terms = {.voucher_code = "SPRING"};
   order.card_brand = "visa";
   order.card_last4 = "4242";
@@ -256,6 +262,8 @@ TEST(OpenApi, OrderMatchesSchema) {
   EXPECT_THAT(keys(body.at("payment")), ContainerEq(keys(schema("OrderPayment").at("properties"))));
   EXPECT_THAT(keys(body.at("lines").at(0)),
               ContainerEq(keys(schema("OrderLine").at("properties"))));
+  EXPECT_THAT(keys(body.at("lines").at(0).at("offer")),
+              ContainerEq(keys(schema("OrderedOffer").at("properties"))));
   for (const auto& [pointer, name] : {std::pair("/totals", "OrderTotals"),
                                       {"/totals/taxes/0", "TaxAtRate"},
                                       {"/lines/0/parts", "LineParts"}}) {

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "json/json.h"
+#include "orders/line_json.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -75,10 +76,7 @@ json::Array lines_json(const std::vector<orders::Line>& lines, const std::string
   json::Array array;
   for (const orders::Line& line : lines) {
     const money::Money unit{currency, line.unit_price_minor};
-    json::Object object;
-    object["book_id"] = line.book_id;
-    object["title"] = line.title;
-    if (line.condition != "new") object["condition"] = line.condition;
+    json::Object object = orders::ordered_book_json(line);
     object["quantity"] = line.quantity;
     object["unit_price"] = amount_json(currency, unit.minor);
     object["total"] =

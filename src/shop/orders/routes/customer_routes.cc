@@ -7,6 +7,7 @@
 #include "fulfilment/store.h"
 #include "orders/cards/card_budget.h"
 #include "orders/customer_orders.h"
+#include "orders/line_json.h"
 #include "orders/routes/order_request.h"
 #include "orders/routes/routes.h"
 #include "outbox/store.h"
@@ -115,9 +116,8 @@ json::Object destination_json(const orders::ShippingAddress& destination) {
 json::Object customer_order_json(const orders::CustomerOrder& order) {
   json::Array lines;
   for (const orders::Line& line : order.lines) {
-    lines.push_back(json::Object{
-        {"book_id", line.book_id}, {"title", line.title}, {"quantity", line.quantity}});
-    if (line.condition != "new") lines.back().as_object()["condition"] = line.condition;
+    lines.push_back(orders::ordered_book_json(line));
+    lines.back().as_object()["quantity"] = line.quantity;
   }
   json::Object object{{"id", order.id.value}, {"status", orders::to_text(order.state)}};
   if (!order.reason.empty()) object["reason"] = orders::reason_for_buyer(order.reason);

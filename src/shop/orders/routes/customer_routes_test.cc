@@ -101,7 +101,8 @@ TEST_F(CustomerRoutesTest, ListIncludesAddressesAndPaginates) {
   const http::Response response = list("?limit=1");
   EXPECT_EQ(response.status, 200);
   EXPECT_THAT(response.body,
-              HasSubstr(R"("lines":[{"book_id":"dune","title":"Dune","quantity":2}])"));
+              HasSubstr(R"("lines":[{"book_id":"dune","title":"Dune","offer":)"
+                        R"({"authors":["Frank Herbert"],"language":"en"},"quantity":2}])"));
   EXPECT_THAT(response.body,
               HasSubstr(R"("shipping_address":{"name":"Ada","line1":"1 Road","city":"London",)"
                         R"("postal_code":"SW1Y 4JH","country":"GB"})"));

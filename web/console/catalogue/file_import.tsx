@@ -1,6 +1,8 @@
 // Imports a file. It is first checked in a dry run and imported only after confirmation.
+import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState, type DragEvent, type ReactNode } from 'react';
 import { errorMessage, fetchJson } from '../api';
+import { catalogueCurrency } from '../books';
 import { TRANSFER_MS } from '../download';
 import { DryRunReport, ImportResult, type Mapping, type Report } from './import_report';
 
@@ -155,7 +157,9 @@ const CodeField = ({ id, label, example, value, onChange }: CodeFieldProps) => (
 );
 
 export function FileImport() {
-  const [currency, setCurrency] = useState('');
+  const shopCurrency = useQuery({ queryKey: ['catalogue currency'], queryFn: catalogueCurrency }).data;
+  const [typedCurrency, setCurrency] = useState<string>();
+  const currency = typedCurrency ?? shopCurrency ?? '';
   const [country, setCountry] = useState('');
   const [recount, setRecount] = useState(false);
   const [mapping, setMapping] = useState<Mapping>(new Map());

@@ -101,8 +101,7 @@ function Header({ path }: Route) {
   return (
     <header className="head">
       <Link className="shop-name" href="/" translate="no">
-        {LOGO_URL && <img className="logo" alt="" src={LOGO_URL} />}
-        {SHOP_NAME}
+        {LOGO_URL ? <img className="logo" alt={SHOP_NAME} src={LOGO_URL} /> : SHOP_NAME}
       </Link>
       {path !== '/' && !atCheckout && (
         <form

@@ -137,9 +137,11 @@ std::string introduction_text(const PageSettings& settings) {
   return texts.empty() ? "" : texts.begin()->second;
 }
 
-std::string logo_element(const PageSettings& settings) {
-  if (!settings.appearance.logo) return "";
-  return absl::StrCat(R"(<img class="logo" alt="" src=")",
+// A logo usually contains the name, so it replaces it.
+std::string logo_or_name(const PageSettings& settings) {
+  const std::string name = markup::escape(settings.site.name);
+  if (!settings.appearance.logo) return name;
+  return absl::StrCat(R"(<img class="logo" alt=")", name, R"(" src=")",
                       markup::escape(settings.site.url.base_path), kLogoPath, "\">");
 }
 
@@ -357,7 +359,7 @@ std::string render_html(const std::string& html_template, const PageSettings& se
       html_template,
       {{"{{language}}", markup::escape(settings.language)},
        {"{{name}}", markup::escape(settings.site.name)},
-       {"{{logo}}", logo_element(settings)},
+       {"{{logo_or_name}}", logo_or_name(settings)},
        {"{{base}}", settings.site.url.base_path},
        {"{{head}}", head_elements(settings, page)},
        {"{{content}}",

@@ -82,7 +82,8 @@ std::string legal_page_path(const std::string& id);
 std::optional<HtmlPage> legal_page_html(const PageSettings& settings, const selling::Settings& shop,
                                         const std::string& id, const http::Request& request);
 
-// Replaces {{language}}, {{name}}, {{logo}}, {{base}}, {{head}} and {{content}} in `html_template`.
+// Replaces {{language}}, {{name}}, {{logo_or_name}}, {{base}}, {{head}} and {{content}} in
+// `html_template`.
 std::string render_html(const std::string& html_template, const PageSettings& settings,
                         const HtmlPage& page);
 

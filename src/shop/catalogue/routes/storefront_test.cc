@@ -28,7 +28,7 @@ class StorefrontTest : public ApiTest {
     pages->headers = {{"Content-Security-Policy", "script-src 'self'"}};
     for (const char* pattern : {"/", "/books/{id}", "/cart", "/legal/{id}"})
       pages->templates[pattern] =
-          "<html lang={{language}}>{{head}}{{logo}}<main>{{content}}</main>";
+          "<html lang={{language}}>{{head}}{{logo_or_name}}<main>{{content}}</main>";
     pages->templates["/console"] = "{{name}} console at {{base}}";
     pages->messages = {{"en", {{"static.in_stock", "In stock"}}},
                        {"de", {{"static.in_stock", "Auf Lager"}}}};

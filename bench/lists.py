@@ -35,6 +35,7 @@ LISTS = [
     "sort=year",
     "sort=newest",
     "sort=featured&group=work",
+    "sort=available&group=work",
     "sort=newest&in_stock=true",
     "sort=newest&subject=mystery&in_stock=true",
     "subject",

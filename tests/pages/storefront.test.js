@@ -44,6 +44,39 @@ test('the home page shows the introduction and highlights until the list is filt
   assert.equal(await page.evaluate(() => scrollY), 0);
 });
 
+test('the rows of the sample start with different books, and the home and book pages do not shift', async (t) => {
+  const layoutShift = (page) =>
+    page.evaluate(() => {
+      const observer = new PerformanceObserver(() => {});
+      observer.observe({ type: 'layout-shift', buffered: true });
+      return observer.takeRecords().reduce((sum, { value }) => sum + value, 0);
+    });
+  // A late response for the rows at the top must not move what is already shown.
+  const delayed = (page) =>
+    page.route(/\/(highlights|similar)\?/, async (route) => {
+      await page.waitForResponse(/\/v1\/books/, { timeout: 1000 }).catch(() => {});
+      await page.waitForTimeout(300);
+      await route.continue();
+    });
+  for (const viewport of [
+    { width: 1280, height: 900 },
+    { width: 390, height: 844 },
+  ]) {
+    const home = await visit(t, '/', { viewport, before: delayed });
+    const starts = [];
+    for (const name of ['Our picks', 'New books', 'Bestsellers', 'All books'])
+      starts.push(await region(home, name).locator('.book h3').first().innerText());
+    assert.equal(new Set(starts).size, 4, `${starts}`);
+    const book = await visit(t, '/books/bk_0134', { viewport, before: delayed });
+    await book.getByRole('link', { name: 'The Lord of the Rings' }).waitFor();
+    // "Good" in the Core Web Vitals.
+    for (const page of [home, book]) {
+      const shift = await layoutShift(page);
+      assert.ok(shift < 0.1, `${page.url()} shifts by ${shift} at ${viewport.width} px`);
+    }
+  }
+});
+
 test('the sort order, the loaded pages and the scroll position survive a reload', async (t) => {
   const page = await visit(t);
   await Promise.all([

@@ -27,9 +27,10 @@ const OPTIONAL_VALUES_MAX = 50;
 const optionalValues = new Map<string, unknown>();
 
 // Loads data that a page can do without. Returns the last value for `key` at once, if there is one,
-// and refreshes it. Ignores a failure, and loads nothing without a key.
-export function useOptional<Value>(key: string | undefined, load: () => Promise<Value>): Value | undefined {
-  const [, rerender] = useState({});
+// and refreshes it. Ignores a failure, and loads nothing without a key. `pending` is true until there is a
+// value or a failure.
+export function useOptional<Value>(key: string | undefined, load: () => Promise<Value>) {
+  const [settled, setSettled] = useState<{ key?: string }>({});
   const loadLatest = useLatestCallback(load);
   const returnCount = useReturnCount();
   useEffect(() => {
@@ -39,13 +40,14 @@ export function useOptional<Value>(key: string | undefined, load: () => Promise<
       (value) => {
         if (!current) return;
         setNewest(optionalValues, key, value, OPTIONAL_VALUES_MAX);
-        rerender({});
+        setSettled({ key });
       },
-      () => {},
+      () => current && setSettled({ key }),
     );
     return () => {
       current = false;
     };
   }, [key, returnCount, loadLatest]);
-  return key ? (optionalValues.get(key) as Value | undefined) : undefined;
+  const value = key ? (optionalValues.get(key) as Value | undefined) : undefined;
+  return { value, pending: Boolean(key) && value === undefined && settled.key !== key };
 }

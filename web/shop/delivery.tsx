@@ -19,7 +19,7 @@ export function Delivery({ price }: { price: Money }) {
   const { shop } = useShop();
   const country = shop && destination(shop);
   const url = `/v1/delivery?country=${country}&currency=${price.currency}&goods_minor=${price.minor}`;
-  const options = useOptional(country && url, () => apiRequest<Schema<'DeliveryOptionList'>>(url))?.body.items;
+  const options = useOptional(country && url, () => apiRequest<Schema<'DeliveryOptionList'>>(url)).value?.body.items;
   if (!country || !options?.length) return null;
   return (
     <section className="delivery small" aria-labelledby="delivery-title">

@@ -4,11 +4,10 @@ import { useOptional } from './cache';
 import { BookItem, BookSection, SECTION_BOOKS } from './components';
 import { language, t } from './messages';
 import { useShop } from './shop_info';
-import { ForYou } from './suggestions';
+import { ForYou, useForYou } from './suggestions';
 import type { Schema } from '../shared/schema';
 
 const HIGHLIGHTS_URL = `/v1/highlights?limit=${SECTION_BOOKS}`; // routes.json preloads it.
-// The new books are not last, because the list below starts with the same ones.
 const LISTS = ['picks', 'new_books', 'bestsellers'] as const;
 
 async function readHighlights() {
@@ -17,8 +16,7 @@ async function readHighlights() {
   return body;
 }
 
-function Introduction() {
-  const texts = useShop().shop?.introduction ?? {};
+function Introduction({ texts = {} }: { texts?: Record<string, string> }) {
   const code = language in texts ? language : Object.keys(texts)[0];
   return code ? (
     <div className="introduction">
@@ -30,11 +28,15 @@ function Introduction() {
 }
 
 export function Highlights() {
-  const lists = useOptional(HIGHLIGHTS_URL, readHighlights);
+  const { value: lists, pending } = useOptional(HIGHLIGHTS_URL, readHighlights);
+  const forYou = useForYou();
+  const { shop, offline } = useShop();
+  // The rows appear together in a reserved space, so that none moves what the shopper already sees.
+  if (pending || forYou.pending || (!shop && !offline)) return <div className="highlights-pending" />;
   return (
     <>
-      <Introduction />
-      <ForYou />
+      <Introduction texts={shop?.introduction} />
+      <ForYou items={forYou.items} />
       {lists &&
         LISTS.map((name) => (
           <BookSection key={name} title={t(`home.${name}`)}>

@@ -13,14 +13,17 @@ const EMPTY_PAGE: BookPage = { items: [], next_cursor: null, total: 0 };
 
 const resultCache = new Map<string, BookPage>(); // By query string, for back navigation.
 
+// The home page has a row of the newest books, so the list below it starts with others.
+const defaultSort = (query: URLSearchParams) => (`${query}` ? 'featured' : 'available');
+
 // Returns the request parameters for one page. By default, search results and the volumes of a series
-// keep the API's order, and other lists start with the newest books that can be bought.
+// keep the API's order, and other lists start with the books that can be bought.
 const pageParams = (query: URLSearchParams, books: number, cursor?: string) =>
   new URLSearchParams([
     ...query,
     ['limit', `${Math.min(Math.max(books, PAGE_SIZE), MAX_PAGE_SIZE)}`],
     ['group', 'work'],
-    ...(['q', 'series', 'sort'].some((name) => query.has(name)) ? [] : [['sort', 'featured']]),
+    ...(['q', 'series', 'sort'].some((name) => query.has(name)) ? [] : [['sort', defaultSort(query)]]),
     ...(cursor ? [['cursor', cursor]] : []),
   ]);
 

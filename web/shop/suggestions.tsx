@@ -32,14 +32,13 @@ async function withBooks(items: Pick<Suggestion, 'book_id' | 'book' | 'because'>
   return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
 }
 
-function useSuggestions(path: string | undefined, parameters = {}): Suggested[] {
+function useSuggestions(path: string | undefined, parameters = {}) {
   const { token } = useStore();
   const url = `${path}?${new URLSearchParams({ ...parameters, limit: `${SECTION_BOOKS}` })}`;
-  return (
-    useOptional(path && `${url} ${token}`, async () =>
-      withBooks((await customerRequest<SuggestionList>(url)).body.items),
-    ) ?? []
+  const { value: items = [], pending } = useOptional(path && `${url} ${token}`, async () =>
+    withBooks((await customerRequest<SuggestionList>(url)).body.items),
   );
+  return { items, pending };
 }
 
 // `namesSource` is for a list that is based on several books.
@@ -63,13 +62,14 @@ function reasonText(
 const tile = ({ book, because }: Suggested) => <BookItem key={book.id} book={book} reason={reasonText(because)} />;
 
 export function SimilarBooks({ id }: { id: string }) {
-  const items = useSuggestions(`/v1/books/${encodeURIComponent(id)}/similar`);
+  const { items } = useSuggestions(`/v1/books/${encodeURIComponent(id)}/similar`);
   return <BookSection title={t('book.similar')}>{items.map(tile)}</BookSection>;
 }
 
+export const useForYou = () => useSuggestions(useStore().token && '/v1/customers/me/recommendations');
+
 // Shown only if it is based on the customer's purchases.
-export function ForYou() {
-  const items = useSuggestions(useStore().token && '/v1/customers/me/recommendations');
+export function ForYou({ items }: { items: Suggested[] }) {
   if (!items.some(({ because }) => because.kind === 'because_you_bought')) return null;
   return <BookSection title={t('search.for_you')}>{items.map(tile)}</BookSection>;
 }
@@ -126,7 +126,7 @@ export function CartSuggestions({ lines }: { lines: Line[] }) {
     .filter((id) => !added.includes(id))
     .slice(-CART_BOOKS_MAX)
     .join();
-  const items = useSuggestions(books && '/v1/suggestions', { books });
+  const { items } = useSuggestions(books && '/v1/suggestions', { books });
   return (
     <AddableBooks
       items={items}
@@ -137,6 +137,6 @@ export function CartSuggestions({ lines }: { lines: Line[] }) {
 }
 
 export function OrderSuggestions({ order: { id, suggestions = [], totals } }: { order: OwnOrder }) {
-  const items = useOptional(id, () => withBooks(suggestions.slice(0, SECTION_BOOKS))) ?? [];
+  const { value: items = [] } = useOptional(id, () => withBooks(suggestions.slice(0, SECTION_BOOKS)));
   return <AddableBooks items={items} currency={totals.grand.currency} linksToCart />;
 }

@@ -61,6 +61,7 @@ ListOrder order_of(const BrowseRequest& request) {
       return {"coalesce(year, -9999)", true};
     case Sort::kDefault:
       return {request.filters.series ? "catalogue.volume_order(volume)" : ""};
+    case Sort::kAvailable:
     case Sort::kTitle:
     case Sort::kTitleDescending:
       break;
@@ -100,7 +101,7 @@ std::string page_sql(const BrowseRequest& request, bool has_last_book, bool few_
                         request.filters.by_work ? " AND " + represents_work_sql() : "",
                         " ORDER BY ", order.order_by(), " LIMIT $1::bigint + $2::bigint)");
   };
-  const std::string parts = request.sort == Sort::kFeatured && !request.filters.in_stock
+  const std::string parts = lists_available_first(request.sort) && !request.filters.in_stock
                                 ? ids(" AND AVAILABLE") + " UNION ALL " + ids(" AND NOT AVAILABLE")
                                 : ids("");
   return books_in_order_sql("SELECT * FROM (" + parts + ") parts LIMIT $1 OFFSET $2");
@@ -149,8 +150,8 @@ absl::StatusOr<Page> list_books(postgres::Pool& pool, const BrowseRequest& reque
   const size_t limit = request.limit;
   BOOKSTORE_CHECK(limit >= 1 && limit <= kPageSizeMax && request.page >= 1,
                   "limit or page out of range; limit ", limit);
-  // A sale moves a book in the featured order, so the cursor of that order is an offset.
-  const bool by_offset = request.sort == Sort::kFeatured;
+  // A sale moves a book in these orders, so their cursor is an offset.
+  const bool by_offset = lists_available_first(request.sort);
   const std::string last_book = by_offset ? "" : request.cursor;
   auto offset = static_cast<uint32_t>(request.cursor.empty() ? (request.page - 1) * limit : 0);
   if (by_offset && !request.cursor.empty() && !absl::SimpleAtoi(request.cursor, &offset))

@@ -71,6 +71,7 @@ def test_grouped_search_finds(get, query, first):
     [
         ("title", "reverse third paper embargo best supplier"),
         ("-price", "third paper best reverse embargo supplier"),
+        ("available", "reverse third paper best embargo supplier"),
         ("featured", "paper third best reverse embargo supplier"),
     ],
 )

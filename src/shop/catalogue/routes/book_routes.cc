@@ -81,10 +81,12 @@ constexpr api::Route kListBooks{
           "works."},
          {"sort", R"({"type": "string",
                       "enum": ["relevance", "title", "-title", "price", "-price", "year", "-year",
-                               "newest", "featured"]})",
+                               "newest", "featured", "available"]})",
           "The sort order of the books or search results. A leading `-` reverses it, and `newest` "
-          "is an alias of `-year`. `featured` is `newest` with the available books first, or with "
-          "`q` `relevance`. Titles sort without a leading article, and break ties. The default, "
+          "is an alias of `-year`. `featured` is `newest`, and `available` is `title`, with the "
+          "available books first. With "
+          "`q`, both are `relevance`. Titles sort without a leading article, and break ties. The "
+          "default, "
           "`relevance`, puts the best match first, or without `q` sorts by title, or by volume if "
           "`series` is set."},
          api::page_limit(100, 20, "The maximum number of books per page."),

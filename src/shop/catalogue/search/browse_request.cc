@@ -36,6 +36,7 @@ constexpr std::pair<std::string_view, Sort> kSorts[] = {{"title", Sort::kTitle},
                                                         {"-year", Sort::kYearDescending},
                                                         {"newest", Sort::kYearDescending},
                                                         {"featured", Sort::kFeatured},
+                                                        {"available", Sort::kAvailable},
                                                         {"relevance", Sort::kDefault}};
 
 std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int64_t max) {
@@ -153,7 +154,8 @@ std::string read_sort(const std::string& text, BrowseRequest& request) {
     request.sort = sort;
     return "";
   }
-  return "Must be title, -title, price, -price, year, -year, newest, featured or relevance.";
+  return "Must be title, -title, price, -price, year, -year, newest, featured, available or "
+         "relevance.";
 }
 
 std::string read_cursor(const std::string& text, BrowseRequest& request) {
@@ -202,7 +204,7 @@ std::variant<BrowseRequest, BadParameter> read_browse_request(
   }
   if (seen.contains("page") && seen.contains("cursor"))
     return BadParameter{"page", "Must not be combined with cursor."};
-  if (!request.query.empty() && request.sort == Sort::kFeatured) request.sort = Sort::kDefault;
+  if (!request.query.empty() && lists_available_first(request.sort)) request.sort = Sort::kDefault;
   return request;
 }
 

@@ -53,8 +53,13 @@ enum class Sort {
   kPriceDescending,
   kYear,
   kYearDescending,
-  kFeatured  // Available books first, each part newest first. Only without a query.
+  kFeatured,  // Available books first, each part newest first. Only without a query.
+  kAvailable  // The same, but each part by title.
 };
+
+constexpr bool lists_available_first(Sort sort) {
+  return sort == Sort::kFeatured || sort == Sort::kAvailable;
+}
 
 // A validated request to list or search the catalogue (GET /v1/books).
 struct BrowseRequest {

@@ -105,7 +105,10 @@ test('paid orders are listed express first, printed, and shipped in full or in p
   await second.getByLabel('Ship only some').check();
   await field(second, `Okapi Atlas · ISBN ${ISBN} · Used, good`).fill('3');
   await page.keyboard.press('Enter');
-  assert.equal(await errorOf(field(second, `Okapi Atlas · ISBN ${ISBN} · Used, good`)), 'Must be a number from 0 to 2.');
+  assert.equal(
+    await errorOf(field(second, `Okapi Atlas · ISBN ${ISBN} · Used, good`)),
+    'Must be a number from 0 to 2.',
+  );
   await checkLayout(page, 'packing');
   await field(second, `Okapi Atlas · ISBN ${ISBN} · Used, good`).fill('1');
   await page.keyboard.press('Enter');

@@ -114,10 +114,13 @@ def test_suggestions_are_the_other_available_works_with_prices(get, path, parame
 
 
 def test_highlights_are_available_and_follow_sales(get, shop):
-    lists = {name: ids(books) for name, books in get("/highlights").items()}
-    assert (lists["picks"], lists["bestsellers"], lists["new_books"][0]) == (["reverse"], ["best", "paper"], "paper")
+    def listed(name):
+        """Omits the sample books, which have picks and ranks too."""
+        return [book for book in ids(get("/highlights", limit=12)[name]) if not book.startswith("bk_")]
+
+    assert (listed("picks"), listed("bestsellers"), listed("new_books")[0]) == (["reverse"], ["best", "paper"], "paper")
     orders = [checkout(shop, checkout_body(book="third")) for _ in range(5)]
     assert {finished_order(shop, order)["status"] for order in orders} == {"completed"}
-    wait_for(lambda: ids(get("/highlights")["bestsellers"]) == ["third", "best", "paper"], "the new bestseller")
+    wait_for(lambda: listed("bestsellers") == ["third", "best", "paper"], "the new bestseller")
     request(shop, "POST", f"/v1/orders/{orders[0].json['id']}/cancel", token=orders[0].json["customer_token"])
-    wait_for(lambda: ids(get("/highlights")["bestsellers"]) == ["best", "paper"], "the loss of the fifth buyer")
+    wait_for(lambda: listed("bestsellers") == ["best", "paper"], "the loss of the fifth buyer")

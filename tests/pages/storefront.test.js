@@ -51,11 +51,16 @@ test('the rows of the sample start with different books, and the home and book p
       observer.observe({ type: 'layout-shift', buffered: true });
       return observer.takeRecords().reduce((sum, { value }) => sum + value, 0);
     });
-  // A late response for the rows at the top must not move what is already shown.
+  // The rows arrive only after the page has drawn its other content, which they must not move.
   const delayed = (page) =>
     page.route(/\/(highlights|similar)\?/, async (route) => {
-      await page.waitForResponse(/\/v1\/books/, { timeout: 1000 }).catch(() => {});
-      await page.waitForTimeout(300);
+      await page.locator('#books .book, .one-book h1').first().waitFor();
+      await page.evaluate(
+        () =>
+          new Promise((resolve) => {
+            requestAnimationFrame(() => requestAnimationFrame(resolve));
+          }),
+      );
       await route.continue();
     });
   for (const viewport of [

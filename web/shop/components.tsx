@@ -75,13 +75,10 @@ export function valueName(enumeration: 'binding' | 'condition' | 'supplier_avail
 export const conditionText = (condition = 'new') =>
   condition === 'new' ? '' : valueName('condition', condition) || t('condition.used');
 
-// The reader's own language needs no mention.
-const foreignLanguageName = (code = 'und') => (code === 'und' || code === language ? '' : languageName(code));
-
-export const OFFER_WORDS: OfferWords = {
+const OFFER_WORDS: OfferWords = {
   binding: (name) => valueName('binding', name),
   condition: conditionText,
-  language: foreignLanguageName,
+  language: (code) => (code === language ? '' : languageName(code)), // The reader's own needs no mention.
   edition: (statement) => `${t('book.edition')}: ${statement}`,
   volume: (series, volume) => t('book.series_volume', { series, volume }),
 };

@@ -192,8 +192,9 @@ export const store = { read, change, subscribe };
 export function clearStore(): StoredState {
   const previous = read();
   const { cart } = previous;
+  const { press: attempt } = cart ?? {};
   // Expire the lease, so that an undo resolves the attempt instead of waiting for a sender.
-  const press = cart?.press && { ...cart.press, ...sendingOf(cart.press), leaseUntil: 0 };
+  const expired = attempt && { ...attempt, ...sendingOf(attempt), leaseUntil: 0 };
   try {
     localStorage.removeItem(STORAGE_KEY); // Works even if writing fails.
     localStorage.removeItem(SENDING_KEY);
@@ -205,7 +206,7 @@ export function clearStore(): StoredState {
   saveInTab('typed');
   saveInTab('method');
   saveInTab('link');
-  return { ...previous, cart: cart && { ...cart, press } };
+  return { ...previous, cart: cart && { ...cart, press: expired } };
 }
 export const useStore = () => useSyncExternalStore(subscribe, read);
 

@@ -67,6 +67,7 @@ std::variant<OfferMatch, RowProblem> match_offer(const BookRow& row, const Books
     if (may_be_count_of(row, stored)) counted.push_back(&stored);
   }
   auto& matching = same.empty() ? counted : same;
+  // Drops the offers that are off sale, and then the delisted ones, as long as another remains.
   for (const SaleStatus status : {SaleStatus::kOffSale, SaleStatus::kDelisted}) {
     const auto has_status = [&](const Book* book) { return book->status == status; };
     if (!std::ranges::all_of(matching, has_status)) std::erase_if(matching, has_status);

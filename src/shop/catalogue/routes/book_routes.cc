@@ -84,11 +84,9 @@ constexpr api::Route kListBooks{
                                "newest", "featured", "available"]})",
           "The sort order of the books or search results. A leading `-` reverses it, and `newest` "
           "is an alias of `-year`. `featured` is `newest`, and `available` is `title`, with the "
-          "available books first. With "
-          "`q`, both are `relevance`. Titles sort without a leading article, and break ties. The "
-          "default, "
-          "`relevance`, puts the best match first, or without `q` sorts by title, or by volume if "
-          "`series` is set."},
+          "available books first. With `q`, both are `relevance`. Titles sort without a leading "
+          "article, and break ties. The default, `relevance`, puts the best match first, or "
+          "without `q` sorts by title, or by volume if `series` is set."},
          api::page_limit(100, 20, "The maximum number of books per page."),
          {"page", R"({"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1})",
           "The page number, as an alternative to `cursor`. A page past the end is empty."},

@@ -109,10 +109,8 @@ constexpr api::Route kReplaceBook{
     .summary = "Replace a book",
     .description =
         "Replaces every field of a book, and clears those that are omitted. The stock and the "
-        "status "
-        "change only if they are given. ONIX feeds no longer change an edited field, until a "
-        "request lists "
-        "it in `release_fields`.",
+        "status change only if they are given. ONIX feeds no longer change an edited field, until "
+        "a request lists it in `release_fields`.",
     .scope = operators::kCatalogue,
     .audit = "book.replace",
     .parameters = {{"id", "BookId"},

@@ -139,7 +139,7 @@ std::string introduction_text(const PageSettings& settings) {
 
 // A logo usually contains the name, so it replaces it.
 std::string logo_or_name(const PageSettings& settings) {
-  const std::string name = markup::escape(settings.site.name);
+  std::string name = markup::escape(settings.site.name);
   if (!settings.appearance.logo) return name;
   return absl::StrCat(R"(<img class="logo" alt=")", name, R"(" src=")",
                       markup::escape(settings.site.url.base_path), kLogoPath, "\">");

@@ -154,7 +154,9 @@ bool TwoPhaseCommit::may_send(const BatchRequest& request, base::SteadyMs now_ms
     for (const size_t count : state.in_flight) in_flight += count;
     return in_flight == 0;
   }
-  return state.in_flight[static_cast<size_t>(request.call)] < config_.calls_in_flight_max;
+  return state.in_flight[static_cast<size_t>(request.call)] <
+         (request.participant == Participant::kInventory ? config_.inventory_calls_in_flight_max
+                                                         : config_.payment_calls_in_flight_max);
 }
 
 void TwoPhaseCommit::retire(CoordinatorActions& actions) {

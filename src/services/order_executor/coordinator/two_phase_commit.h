@@ -85,8 +85,11 @@ struct CoordinatorActions {
 class TwoPhaseCommit {
  public:
   struct Config {
-    // Maximum concurrent calls per participant and method. An order is in at most one of them.
-    size_t calls_in_flight_max = 4;
+    // Maximum concurrent calls per method. An order is in at most one of them, and the orders that
+    // wait form the next call. Inventory gets fewer, because calls for the same book commit one
+    // after the other, so that on a slow disk each further call delays the rest.
+    size_t payment_calls_in_flight_max = 4;
+    size_t inventory_calls_in_flight_max = 2;
     // Bounds of the backoff between retries. The number of retries is unlimited.
     base::DurationMs retry_min_ms = 100;
     base::DurationMs retry_max_ms = 5'000;

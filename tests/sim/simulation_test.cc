@@ -54,16 +54,6 @@ TEST(ShopSimulation, ExecutesAcceptedOrdersOnceUnderFaults) {
   for (size_t i = 0; i < faults.size(); ++i) EXPECT_GT(report.sum.faults[i], 0u) << faults[i];
 }
 
-// This seed restores the first member's disk from before the others joined, then truncates its log.
-TEST(ShopSimulation, MemberRejoinsAfterItsSingleMemberLogIsMovedAway) {
-  Outcome outcome;
-  std::string trace;
-  (void)run_one(Workload::kShop, 3'534'981, 0.5, &trace, &outcome);
-  EXPECT_EQ(outcome.violation, "");
-  EXPECT_NE(trace.find("which then rejoins its cluster"), std::string::npos);
-  EXPECT_EQ(outcome.recovered, 0u);  // No new cluster was needed.
-}
-
 // This seed needs the operator early, and later has a slow election with a lagging member.
 TEST(ShopSimulation, SlowElectionAfterRecoveryNeedsNoOperator) {
   Outcome outcome;

@@ -160,13 +160,15 @@ void Member::on_join_response(raft::NodeId from, const JoinRequest& request,
 }
 
 // The entry that adds the peer commits without it, after it lost its state. This proves that the
-// leader is current, and the removal before it discards the peer's former acknowledgements.
+// leader is current, and the removal before it discards a voter's former acknowledgements. A
+// learner is not removed: an earlier leader may have admitted it, and it would not ask again.
 JoinResponse Member::join(const JoinRequest& request, base::SteadyMs now_ms) {
   JoinResponse response{.knows_cluster = identity_.has_value() || has_state()};
   if (request.cluster_id.empty() || !replica_->is_leader()) return response;
   const absl::Status known = peers_.check(request.from, request.cluster_id, request.incarnation);
   const bool is_member = core().tracker().config().is_member(request.from);
-  const auto admitted = admitted_nonces_.find(request.from);
+  const bool is_learner = core().tracker().config().learners.contains(request.from);
+  const auto admission = admissions_.find(request.from);
   const auto row = std::ranges::find(member_rows_, request.from, &cluster_record::MemberRow::id);
   if (!known.ok()) {
     response.rejection = base::str(known.message());
@@ -174,19 +176,23 @@ JoinResponse Member::join(const JoinRequest& request, base::SteadyMs now_ms) {
     response.rejection = "the request is from an earlier incarnation";
   } else if (needs_comparison() || superseded_ || !closure(now_ms).code.empty()) {
     response.rejection = "the leader's log has not been verified against the database";
-  } else if (is_member && admitted != admitted_nonces_.end() && admitted->second == request.nonce) {
+  } else if (is_learner && admission != admissions_.end() &&
+             admission->second.nonce == request.nonce &&
+             admission->second.entry.term == replica_->term() &&
+             admission->second.entry.index <= replica_->driver().applied()) {
     response.admitted_term = replica_->term();
   } else if (request.from == id() || (is_member && replica_->is_active(request.from, now_ms))) {
     response.rejection = absl::StrCat("another process is active as member ", request.from);
   } else {
+    const bool is_voter = is_member && !is_learner;
     const auto rejection = std::make_shared<std::string>();
     const bool proposed = replica_->change_cluster(
-        is_member ? ClusterChange::kRemove : ClusterChange::kAdd, request.from,
+        is_voter ? ClusterChange::kRemove : ClusterChange::kAdmit, request.from,
         [rejection](const auto& result) {
           *rejection = result.ok() ? result->rejection.message : "";
         },
         now_ms);
-    if (proposed && !is_member) admitted_nonces_[request.from] = request.nonce;
+    if (proposed && !is_voter) admissions_[request.from] = {request.nonce, core().log().last_id()};
     response.rejection = *rejection;
   }
   return response;

@@ -84,7 +84,7 @@ class Member {
   void on_join_response(raft::NodeId from, const JoinRequest& request, const JoinResponse& response,
                         base::SteadyMs now_ms);
 
-  // Handles a peer's request. The leader removes the peer if it is a member and then adds it as a
+  // Handles a peer's request. The leader removes the peer if it is a voter and then adds it as a
   // learner. Each call advances by at most one step and returns without waiting.
   JoinResponse join(const JoinRequest& request, base::SteadyMs now_ms);
 
@@ -226,7 +226,11 @@ class Member {
     base::SteadyMs at_ms = 0;
   };
   std::map<raft::NodeId, PeerReport> peer_reports_;
-  std::map<raft::NodeId, uint64_t> admitted_nonces_;  // leader only
+  struct Admission {
+    uint64_t nonce = 0;
+    raft::EntryId entry;  // adds the learner
+  };
+  std::map<raft::NodeId, Admission> admissions_;  // leader only
   std::optional<Replacement> replacement_;
 };
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "order_executor/storage/bootstrap.h"
+#include "order_executor/storage/wal_format.h"
 #include "tests/fakes/order_executor/fake_participants.h"
 #include "tests/fakes/order_executor/in_memory_cluster_database.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
@@ -434,6 +435,61 @@ TEST(Member, DelayedJoinRequestDoesNotRemoveARecoveredMember) {
   cluster.run_for(1'000);
   cluster.start(late);
   EXPECT_TRUE(cluster.becomes_healthy());
+}
+
+// The request reaches a leader that did not admit the learner itself, and that cannot commit before
+// the learner has caught up.
+TEST(Member, DelayedJoinRequestDoesNotRemoveAnAdmittedLearner) {
+  MemberCluster cluster(3);
+  cluster.start_all();
+  const int leader = cluster.leader();
+  const int learner = cluster.follower();
+  const int voter = 6 - leader - learner;
+  cluster.restart_with(learner, empty_directory());
+  ASSERT_TRUE(cluster.run_until(
+      [&] { return cluster.member(learner).replica().driver().log().lost_after().has_value(); }));
+  cluster.stop(learner);
+  cluster.run_for(1'000);
+
+  JoinRequest request = *cluster.hosts[learner].last_join;
+  request.incarnation = cluster.database.members.at(learner).incarnation;
+  ++request.nonce;
+  cluster.stop(voter);
+  EXPECT_EQ(cluster.member(leader).join(request, cluster.now_ms).rejection, "");
+  cluster.start(learner);
+  ASSERT_TRUE(cluster.reaches(learner, MemberState::kActive));
+  cluster.start(voter);
+  EXPECT_TRUE(cluster.becomes_healthy());
+}
+
+// Such a log names no peer that could repair it.
+TEST(Member, FirstMemberRejoinsAfterItsDamagedSingleMemberLogIsMovedAway) {
+  MemberCluster cluster(3);
+  for (int address = 1; address <= 3; ++address) cluster.start(address);
+  ASSERT_TRUE(cluster.run_until([&] { return cluster.database.cluster.first_member != 0; }));
+  const int first = static_cast<int>(cluster.database.cluster.first_member);
+  for (int address = 1; address <= 3; ++address) {
+    if (address != first) cluster.stop(address);
+  }
+  ASSERT_TRUE(cluster.run_until([&] { return cluster.member(first).replica().is_leader(); }));
+  auto image = cluster.image(first);
+  for (int address = 1; address <= 3; ++address) {
+    if (address != first) cluster.start(address);
+  }
+  ASSERT_TRUE(cluster.becomes_healthy());
+  const std::string cluster_id = cluster.database.cluster.id;
+
+  ASSERT_OK(image->remove(segment_name(1)));
+  cluster.stop(first);
+  cluster.hosts[first].disk = std::move(image);
+  const absl::Status started = cluster.try_start(first);
+  EXPECT_TRUE(absl::IsDataLoss(started)) << started;
+  EXPECT_TRUE(mentions(started.ToString(), "which then rejoins its cluster")) << started;
+
+  cluster.restart_with(first, empty_directory());
+  ASSERT_TRUE(cluster.becomes_healthy());
+  EXPECT_TRUE(cluster.sells("after"));
+  EXPECT_EQ(cluster.database.cluster.id, cluster_id);
 }
 
 TEST(Member, OldCopiesOfAllDirectoriesElectNoLeaderUntilANewClusterBegins) {

@@ -49,7 +49,9 @@ ClusterChangePlan plan_change(const raft::Core& leader, const IsHealthy& is_heal
     return reject("change_in_progress", "a membership change is in progress: retry shortly");
   }
   const bool member = config.is_member(id);
-  if (change == ClusterChange::kAdd) {
+  if (change == ClusterChange::kAdmit && config.learners.contains(id))
+    return change_of(ConfChangeKind::kAddLearner, id);
+  if (change == ClusterChange::kAdd || change == ClusterChange::kAdmit) {
     if (id == raft::kNoNode || raft::is_local_thread(id)) {
       return reject("bad_id", "a member id must be 1 or greater");
     }

@@ -11,7 +11,8 @@
 // functions are pure: the caller proposes the resulting plan, and the Raft core validates it again.
 namespace bookstore::order_executor {
 
-enum class ClusterChange { kAdd, kRemove, kTransferLeadership };
+// kAdmit is kAdd, except that the member may be a learner already.
+enum class ClusterChange { kAdd, kAdmit, kRemove, kTransferLeadership };
 
 // A configuration change to propose, std::monostate for a permitted leader transfer, or a
 // rejection.

@@ -136,7 +136,7 @@ bool Replica::change_cluster(ClusterChange change, raft::NodeId id, Done<AdminRe
     return false;
   }
   if (const auto* entry = std::get_if<raft::ConfChange>(&plan)) {
-    if (change == ClusterChange::kAdd) return begin_change(*entry, std::move(done));
+    if (change != ClusterChange::kRemove) return begin_change(*entry, std::move(done));
     // In an idle cluster, only a write reveals a stalled disk.
     const auto probe = removal_ ? std::nullopt : driver_->append({""});
     if (!probe) {

@@ -24,20 +24,28 @@ export class InputError extends Error {}
 const TIMEOUT_MS = 15_000;
 
 // Sends a request and returns the successful response. Throws ApiError on an error response, and
-// fetch's own error on a network failure or timeout. A 401 also calls the onSignedOut() handler.
+// fetch's own error on a network failure or timeout. If the session has ended, a read waits for the
+// next sign-in, so that the open page keeps its state. A change fails, because another operator may
+// sign in.
 export async function fetchResponse(
   path: string,
-  { headers, ...rest }: RequestInit = {},
+  request: RequestInit = {},
   timeoutMs = TIMEOUT_MS,
 ): Promise<Response> {
+  const isRead = path !== SESSION && (request.method ?? 'GET') === 'GET';
+  if (isRead) await nextSignIn?.promise;
   const response = await fetch(withBase(path), {
-    ...rest,
-    headers: { 'Bookstore-Console': '1', ...headers },
+    ...request,
+    headers: { 'Bookstore-Console': '1', ...request.headers },
     signal: AbortSignal.timeout(timeoutMs),
   });
   if (response.ok) return response;
   const body: Schema<'Problem'> | null = await response.json().catch(() => null);
-  if (response.status === 401) signedOutHandler();
+  if (response.status === 401) {
+    endSession();
+    if (isRead) return fetchResponse(path, request, timeoutMs);
+    throw new ApiError(401, body?.code ?? 'unknown', 'Nothing was changed, because the session had ended. Try again.');
+  }
   throw new ApiError(
     response.status,
     body?.code ?? 'unknown',
@@ -73,20 +81,33 @@ const SESSION = '/admin/v1/session';
 export type Scope = Token['scopes'][number];
 export type Token = Schema<'OperatorToken'>;
 // Returns the session's token and restarts its idle timeout.
-export const renewSession = () => fetchJson<Token>(SESSION);
-// Leads to the sign-in page if the session has ended. Does not restart the idle timeout.
+export async function renewSession() {
+  const token = await fetchJson<Token>(SESSION);
+  nextSignIn?.resolve();
+  nextSignIn = undefined;
+  return token;
+}
+// Resolves when there is a session, after a sign-in if necessary. Does not restart the idle timeout.
 export const checkSession = () => fetchJson('/admin/v1/policy');
 export const signIn = (token: string) =>
   fetchJson<null>(SESSION, { method: 'POST', headers: { Authorization: `Bearer ${token}` } }).then(renewSession);
 export const signOut = () =>
-  fetchJson<null>(SESSION, { method: 'DELETE' })
-    .catch((error) => {
-      // 401: the session had already expired.
-      if (!(error instanceof ApiError && error.status === 401)) throw error;
-    })
-    .then(() => signedOutHandler());
+  fetchJson<null>(SESSION, { method: 'DELETE' }).catch((error) => {
+    // 401: the session had already expired.
+    if (!(error instanceof ApiError && error.status === 401)) throw error;
+  });
 
-let signedOutHandler = () => {};
-export const onSignedOut = (handler: () => void) => {
-  signedOutHandler = handler;
+let nextSignIn: { promise: Promise<void>; resolve: () => void } | undefined; // Set while there is no session.
+let sessionEndHandler = () => {};
+export const onSessionEnd = (handler: () => void) => {
+  sessionEndHandler = handler;
 };
+
+function endSession() {
+  if (!nextSignIn) {
+    let resolve = () => {};
+    const promise = new Promise<void>((done) => (resolve = done));
+    nextSignIn = { promise, resolve };
+  }
+  sessionEndHandler();
+}

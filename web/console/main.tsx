@@ -1,9 +1,9 @@
 // Entry point of the admin console: session check, navigation and routing.
 import { QueryClientProvider, useQuery } from '@tanstack/react-query';
-import { useEffect, useRef, useState, type ComponentType } from 'react';
+import { useCallback, useEffect, useRef, useState, type ComponentType } from 'react';
 import { createRoot } from 'react-dom/client';
 import { RouteProvider, Link, useRouter } from '../shared/router';
-import { ApiError, fetchJson, onSignedOut, renewSession, signOut, type Token } from './api';
+import { ApiError, fetchJson, onSessionEnd, renewSession, signOut, type Token } from './api';
 import { AuditLog } from './system/audit_log';
 import { FaultInjectionPage } from './system/fault_injection';
 import { Breakers } from './system/breakers';
@@ -21,10 +21,10 @@ import { Overview } from './overview';
 import { queryClient, useResource } from './requests';
 import { StatusIcon } from './components';
 import { NeedsScope, TokenProvider, useSessionRenewal, useToken } from './session';
-import { SignIn } from './sign_in';
+import { SignInDialog, SignInPage } from './sign_in';
 import { Vouchers } from './vouchers/vouchers';
 import { tolerateTranslation } from '../shared/translation';
-import { SHOP_NAME } from '../shared/site';
+import { SHOP_NAME, withBase } from '../shared/site';
 import type { Schema } from '../shared/schema';
 import { setTimeZone } from '../shared/time_zone';
 
@@ -97,20 +97,23 @@ function SectionLinks({ current }: { current: Page }) {
   );
 }
 
-const Account = () => (
+const Account = ({ onSignedOut }: { onSignedOut: () => void }) => (
   <div className="account">
+    <a href={withBase('/')} target="_blank">
+      View shop
+    </a>
     <span>
       <span className="visually-hidden">Signed in as </span>
       {useToken().name}
     </span>
-    <button className="button text" onClick={() => signOut().catch(() => location.reload())}>
+    <button className="button text" onClick={() => signOut().then(onSignedOut, () => location.reload())}>
       Sign out
     </button>
   </div>
 );
 
 // Header of every page: navigation and the current health summary.
-function Header({ path }: { path: string }) {
+function Header({ path, onSignedOut }: { path: string; onSignedOut: () => void }) {
   const { state, now } = useFeed();
   const { level, headline, issue } = summarizeHealth(state, now);
   const { needs_attention, in_review } = state.seconds.at(-1)?.waiting ?? {};
@@ -152,7 +155,7 @@ function Header({ path }: { path: string }) {
           {headline}
         </Link>
       )}
-      <Account />
+      <Account onSignedOut={onSignedOut} />
       {current?.name && <SectionLinks current={current} />}
       <span className="visually-hidden" role="status">
         {headline}. {issue}
@@ -165,9 +168,15 @@ function Console() {
   const route = useRouter();
   // Undefined until the session check returns, and null when signed out.
   const [token, setToken] = useState<Token | null>();
+  const [sessionEnded, setSessionEnded] = useState(false);
+  const onSignedIn = useCallback((signedIn: Token) => {
+    setToken(signedIn);
+    setSessionEnded(false);
+  }, []);
+  const onSignedOut = () => setToken(null);
   const retryTimer = useRef(0);
   useEffect(() => {
-    onSignedOut(() => setToken(null));
+    onSessionEnd(() => setSessionEnded(true));
     const loadToken = () =>
       renewSession().then(setToken, (error) => {
         if (error instanceof ApiError && error.status < 500) return setToken(null);
@@ -176,14 +185,14 @@ function Console() {
     loadToken();
     return () => clearTimeout(retryTimer.current);
   }, []);
-  useSessionRenewal(WALL_DISPLAYS.includes(route.path) && token?.scopes.join() === 'read');
+  useSessionRenewal(!!token && !sessionEnded, WALL_DISPLAYS.includes(route.path) && token?.scopes.join() === 'read');
   if (token === undefined) return <main id="main" aria-busy />;
-  if (!token) return <SignIn done={setToken} />;
+  if (!token) return <SignInPage onSignedIn={onSignedIn} />;
   return (
     <TokenProvider value={token}>
       {token.scopes.includes('read') ? (
         <RouteProvider value={route}>
-          <Header path={route.path} />
+          <Header path={route.path} onSignedOut={onSignedOut} />
           <Content path={route.path} />
         </RouteProvider>
       ) : (
@@ -192,9 +201,10 @@ function Console() {
           <NeedsScope scope="read" task="The console">
             {null}
           </NeedsScope>
-          <Account />
+          <Account onSignedOut={onSignedOut} />
         </main>
       )}
+      {sessionEnded && <SignInDialog onSignedIn={onSignedIn} />}
     </TokenProvider>
   );
 }

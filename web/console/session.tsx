@@ -23,8 +23,9 @@ const RENEW_MS = 60_000;
 
 // Restarts the server's idle timeout once a minute while the operator is active. A wall display has
 // no input, so it renews regardless if `unattended` is set.
-export function useSessionRenewal(unattended: boolean) {
+export function useSessionRenewal(signedIn: boolean, unattended: boolean) {
   useEffect(() => {
+    if (!signedIn) return undefined;
     let active = false;
     const onInput = () => {
       active = true;
@@ -40,5 +41,5 @@ export function useSessionRenewal(unattended: boolean) {
       listeners.abort();
       clearInterval(timer);
     };
-  }, [unattended]);
+  }, [signedIn, unattended]);
 }

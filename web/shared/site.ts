@@ -17,3 +17,6 @@ export const withBase = (path: string) =>
 // The inverse of withBase(), for location.pathname.
 export const withoutBase = (path: string) =>
   `${path}/`.startsWith(`${BASE_PATH}/`) ? path.slice(BASE_PATH.length) || '/' : path;
+
+// Returns the path of a book's page, for withBase().
+export const bookUrl = (id: string) => `/books/${encodeURIComponent(id)}`;

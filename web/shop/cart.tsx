@@ -2,7 +2,8 @@
 import { useEffect, useRef, useState } from 'react';
 import { noteOf, titleOf, total, useLines } from './cart_lines';
 import { cart, isPersistent, type Line as CartLine } from './storage';
-import { Cover, OfferDescription, Title, bookUrl, money, formatSum } from './components';
+import { bookUrl } from '../shared/site';
+import { Cover, OfferDescription, Title, money, formatSum } from './components';
 import { isEnter, withAsciiDigits } from './digits';
 import { rich, t } from './messages';
 import { PriceNote } from './shop_info';

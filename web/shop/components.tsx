@@ -8,6 +8,7 @@ import { LOCALE } from '../shared/locale';
 import { TIME_ZONE } from '../shared/time_zone';
 import { money, type Money } from '../shared/money';
 import { Link, navigateWithTransition } from '../shared/router';
+import { bookUrl } from '../shared/site';
 
 // ---- Covers ----
 
@@ -44,7 +45,6 @@ export function languageName(code: string): string {
 }
 export const formatList = (names: string[]) => new Intl.ListFormat(LOCALE).format(names);
 export const capitalise = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
-export const bookUrl = (id: string) => `/books/${encodeURIComponent(id)}`;
 
 // Formats YYYY, YYYY-MM or YYYY-MM-DD with the precision that it has.
 export function formatCalendarDate(date: string): string {

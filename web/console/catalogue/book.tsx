@@ -2,6 +2,7 @@
 import { useState, type ReactNode } from 'react';
 import { money } from '../../shared/money';
 import type { Schema } from '../../shared/schema';
+import { bookUrl, withBase } from '../../shared/site';
 import { errorMessage, fetchJson } from '../api';
 import { BOOKS, catalogueCurrency, isOnSale, readBook, saveBook, type BookRecord } from '../books';
 import { conditionSuffix, plural } from '../format';
@@ -102,7 +103,13 @@ function StoredBook({ id, onDone, onCopy }: EditorEvents & { id: string }) {
       <h2>
         Change <bdi>{nameOf(book)}</bdi>
       </h2>
-      {!isOnSale(book) && (
+      {isOnSale(book) ? (
+        <p>
+          <a href={withBase(bookUrl(id))} target="_blank">
+            View in the shop
+          </a>
+        </p>
+      ) : (
         <p className="notice">
           {book.status === 'delisted'
             ? 'This book is off sale, because an imported file has deleted or omitted it. It returns when a file lists it again.'

@@ -15,7 +15,7 @@ export function useLeaveConfirmation(unsaved: boolean) {
     addEventListener(
       'click',
       (event) => {
-        if ((event.target as Element).closest('a[href^="/"]') && !mayCloseForm()) event.preventDefault();
+        if ((event.target as Element).closest('a[href^="/"]:not([target])') && !mayCloseForm()) event.preventDefault();
       },
       listening,
     );

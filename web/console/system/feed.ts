@@ -1,7 +1,7 @@
 // Subscribes to GET /admin/v1/events and exposes the resulting state and the estimated server time
 // as a React store.
 import { useSyncExternalStore } from 'react';
-import { checkSession, ApiError } from '../api';
+import { checkSession } from '../api';
 import { reduce } from './reduce';
 import { INITIAL_STATE, type Message, type State } from './state';
 import { withBase } from '../../shared/site';
@@ -17,6 +17,7 @@ let feed: Feed = { state: INITIAL_STATE, now: Date.now() };
 let state = INITIAL_STATE;
 let clockOffsetMs: number | null = null; // Server clock minus local clock, in milliseconds.
 let source: EventSource | null = null;
+let checkingSession = false;
 let renderTimer = 0,
   tickTimer = 0;
 const listeners = new Set<() => void>();
@@ -40,9 +41,12 @@ function open() {
     source.addEventListener(type, ({ data }) => onMessage({ type, data: JSON.parse(data) }));
   }
   // EventSource reconnects after a network error but closes on an error response. Check the session
-  // then, so that a 401 leads to the sign-in page.
-  source.addEventListener('error', () => {
-    if (source?.readyState === EventSource.CLOSED) checkSession().catch((error) => error instanceof ApiError);
+  // then, because attempts without one would count as failed sign-ins.
+  source.addEventListener('error', async () => {
+    if (source?.readyState !== EventSource.CLOSED) return;
+    checkingSession = true;
+    await checkSession().catch(() => {});
+    checkingSession = false;
   });
 }
 
@@ -50,7 +54,7 @@ function subscribe(listener: () => void) {
   listeners.add(listener);
   if (!source) open();
   tickTimer ||= window.setInterval(() => {
-    if (source?.readyState === EventSource.CLOSED) open();
+    if (source?.readyState === EventSource.CLOSED && !checkingSession) open();
     publish();
   }, 1000);
   return () => {

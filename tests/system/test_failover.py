@@ -173,7 +173,7 @@ def test_closed_checkout_causes_no_election(platform, pytestconfig):
 
 @pytest.mark.parametrize("dependency", ["postgres", "inventory"])
 def test_shared_outage_of_five_minutes(shop, dependency):
-    pids, term = shop.pids(), shop.term()
+    pids, term, completed = shop.pids(), shop.term(), shop.completed()
     with contextlib.ExitStack() as faults:
         if dependency == "postgres":
             faults.enter_context(shop.fault("postgres", "frozen"))
@@ -185,9 +185,11 @@ def test_shared_outage_of_five_minutes(shop, dependency):
     returned_at = time.monotonic()
     wait_for(lambda: shop.buy() == "accepted", "an accepted order", interval_seconds=1)
     shop.accepted += 1
+    wait_for(lambda: shop.completed() > completed, "the first completed order")
+    first_seconds = time.monotonic() - returned_at
     wait_for(lambda: shop.completed() >= shop.accepted, "the new order and all that have waited")
     seconds, elections = time.monotonic() - returned_at, shop.term() - term
-    print(f"sales resumed after {seconds:.1f} s, with {elections:.0f} elections")
+    print(f"sales resumed after {first_seconds:.1f} s and caught up after {seconds:.1f} s; {elections:.0f} elections")
     assert seconds <= 10 and elections <= 5 and shop.pids() == pids
     shop.check_all_orders_complete()
 

@@ -129,7 +129,7 @@ std::optional<Response> Checkout::run_round(bool first) {
       // Never create an order after losing a race. This process may have been stalled for a long
       // time, and the shopper may have left.
       if (!first) return in_progress(orders::in_progress_retry_ms(config_.lease_ms));
-      return create_order(*std::move(found), key_decision);
+      return create_order(*found, key_decision);
     case KeyAction::kRetake:
       break;
   }
@@ -145,10 +145,10 @@ std::optional<Response> Checkout::run_round(bool first) {
   return process_order(**leased, record->found.rejections);
 }
 
-std::optional<Response> Checkout::create_order(KeyAndPrices lookup,
+std::optional<Response> Checkout::create_order(const KeyAndPrices& lookup,
                                                const orders::KeyDecision& key_decision) {
   const CopiesByBook available = available_copies(lookup);
-  auto priced = price_order(std::move(lookup), key_decision);
+  auto priced = price_order(lookup, key_decision);
   if (auto* error = std::get_if<Response>(&priced)) return std::move(*error);
   if (too_late_to_write()) return error_response("overloaded");
   if (!stock_ticket_)
@@ -280,12 +280,12 @@ void Checkout::report_outcome(const orders::Outcome& outcome, const std::string&
 }
 
 std::variant<orders::Claim, Response> Checkout::price_order(
-    KeyAndPrices lookup, const orders::KeyDecision& key_decision) {
+    const KeyAndPrices& lookup, const orders::KeyDecision& key_decision) {
   const CartRequest cart = cart_request_of(request_);
   auto priced = price_with_current_settings(
       context_,
       {cart, request_context_.client_ip, services_.pool, deadline_, /*precedes_claim=*/true},
-      std::move(lookup.prices));
+      lookup.prices);
   if (!priced.ok()) return database_failed(priced.status());
   if (auto* error = std::get_if<PricingError>(&*priced)) return pricing_error(std::move(*error));
   // Fail before creating an order or contacting the card provider if the executor cannot accept it.

@@ -64,7 +64,7 @@ class Checkout {
   // round, as a client retry would, and returns 409 `in_progress` after three. A round also returns
   // nullopt if it sets must_wait_for_.
   std::optional<Response> run_round(bool first);
-  std::optional<Response> create_order(KeyAndPrices lookup,
+  std::optional<Response> create_order(const KeyAndPrices& lookup,
                                        const orders::KeyDecision& key_decision);
   std::optional<Response> process_order(const orders::LeasedOrder& order, int32_t rejections);
   std::optional<Response> finish_order(const orders::LeasedOrder& order,
@@ -80,7 +80,7 @@ class Checkout {
   void report_outcome(const orders::Outcome& outcome, const std::string& failure_reason);
 
   // Prices the request. Returns the claim for a new order, or an error response.
-  std::variant<orders::Claim, Response> price_order(KeyAndPrices lookup,
+  std::variant<orders::Claim, Response> price_order(const KeyAndPrices& lookup,
                                                     const orders::KeyDecision& key_decision);
   // Returns the copies that this request wants of the books in `available`.
   StockQueue::Request stock_request(const CopiesByBook& available) const;

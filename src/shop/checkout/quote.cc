@@ -71,12 +71,13 @@ std::vector<std::string> book_ids_of(const std::vector<Item>& items) {
 }
 
 absl::StatusOr<std::variant<PricedOrder, PricingError>> price_with_current_settings(
-    Context& context, const PricingCall& call, std::map<std::string, catalogue::Price> prices) {
+    Context& context, const PricingCall& call,
+    const std::map<std::string, catalogue::Price>& prices) {
   BOOKSTORE_ASSIGN_OR_RETURN(VoucherLookup lookup, look_up_voucher(context, call));
   if (lookup.wait_ms > 0) return PricingError{"too_many_voucher_tries", {}, lookup.wait_ms};
   const selling::ActiveSettings* active = context.config.settings;
   const auto settings = active != nullptr ? active->current() : nullptr;
-  return price(call.cart, to_catalogue_prices(std::move(prices)),
+  return price(call.cart, to_catalogue_prices(prices),
                {settings != nullptr ? *settings : settings_without_charges(),
                 context.config.payment_provider, context.services.clock.wall_ms(),
                 std::move(lookup.voucher)});
@@ -91,9 +92,8 @@ Response pricing_error_response(PricingError error, std::string trace_id) {
 
 absl::StatusOr<Response> quote_cart(Context& context, const PricingCall& call,
                                     std::string trace_id) {
-  BOOKSTORE_ASSIGN_OR_RETURN(auto prices, read_cart_prices(call));
-  BOOKSTORE_ASSIGN_OR_RETURN(auto priced,
-                             price_with_current_settings(context, call, std::move(prices)));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto prices, read_cart_prices(call));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto priced, price_with_current_settings(context, call, prices));
   if (auto* error = std::get_if<PricingError>(&priced))
     return pricing_error_response(std::move(*error), std::move(trace_id));
   return Response{200,

@@ -30,7 +30,8 @@ std::vector<std::string> book_ids_of(const std::vector<Item>& items);
 // Looks up the cart's voucher within the limit on guessing, and prices the cart with the current
 // settings. Fails only with a database error.
 absl::StatusOr<std::variant<PricedOrder, PricingError>> price_with_current_settings(
-    Context& context, const PricingCall& call, std::map<std::string, catalogue::Price> prices);
+    Context& context, const PricingCall& call,
+    const std::map<std::string, catalogue::Price>& prices);
 
 Response pricing_error_response(PricingError error, std::string trace_id);
 

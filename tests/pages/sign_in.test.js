@@ -55,7 +55,7 @@ test('a half-typed book survives the end of the session, and is saved only when 
   await submitToken(dialog(page));
   await dialog(page).waitFor({ state: 'detached' });
 
-  await page.getByText('Nothing was changed, because the session had ended.').waitFor();
+  await page.getByText('The request was refused, because the session had ended.').waitFor();
   assert.equal(await field(page, 'Title').inputValue(), 'Typed Before Lunch');
   await page.keyboard.press('Enter'); // The focus is on Save again.
   const [, id] = (await page.getByText(/^Added as /).innerText()).match(/^Added as (\S+)\./);

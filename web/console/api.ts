@@ -44,7 +44,11 @@ export async function fetchResponse(
   if (response.status === 401) {
     endSession();
     if (isRead) return fetchResponse(path, request, timeoutMs);
-    throw new ApiError(401, body?.code ?? 'unknown', 'Nothing was changed, because the session had ended. Try again.');
+    throw new ApiError(
+      401,
+      body?.code ?? 'unknown',
+      'The request was refused, because the session had ended. Try again.',
+    );
   }
   throw new ApiError(
     response.status,

@@ -421,7 +421,7 @@ def test_programs_are_stripped_and_their_symbols_are_installed_by_build_id(insta
         check=True,
     )
     programs = [*installed.prefix.glob("bin/*"), *installed.prefix.glob("libexec/bookstore/*")]
-    assert len(programs) == 9
+    assert {f"{program.name}_main.cc" for program in programs} == {main.name for main in ROOT.glob("apps/*_main.cc")}
     for program in programs:
         headers = subprocess.check_output(["readelf", "--notes", "--sections", program], text=True)
         folder, name = re.search(r"Build ID: (\w\w)(\w+)", headers).groups()
